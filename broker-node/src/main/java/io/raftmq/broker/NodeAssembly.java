@@ -58,6 +58,7 @@ import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.broker.request.quota.Quotas;
 import io.raftmq.broker.request.routing.ForwardHandler;
 import io.raftmq.broker.request.routing.RoutedApi;
+import io.raftmq.broker.takeover.DrainedTopics;
 import io.raftmq.broker.takeover.TakeoverService;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.ClientInfo;
@@ -394,6 +395,7 @@ final class NodeAssembly {
         closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
         closing.addGraceful(Handover.of(config, store, partitions), Handover::handOver);
         closing.add(new TakeoverService(services, partitions, storage.timer()));
+        closing.add(new DrainedTopics(services, partitions, storage.timer()));
         hosting.view().stats().start(peers);
         for (FrontEnd<?> front : frontEnds) {
             hosting.view().stats().countConnections(front.protocol(), front::connections);

@@ -130,6 +130,7 @@ public final class PartitionMachine {
     public void tellSettled() {
         if (loaded != null) {
             loaded.state.overlay.committed();
+            loaded.state.groups.dormant().committed();
         }
         for (ProposedEntry entry = settled.poll(); entry != null; entry = settled.poll()) {
             entry.tell();

@@ -3,7 +3,6 @@ package io.raftmq.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.raftmq.broker.partition.decide.DeadLetterDecider;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.QueueEntry;
@@ -234,23 +233,20 @@ class DeadLetterTest {
     }
 
     @Test
-    void aFullQueueTakesNoMoreAndMessagesAreTriedOn() {
+    void aQueueHasNoLimitAndIsDeletedInSteps() {
         p.settings = settings(1, 1_000);
-        for (int batch = 0; batch < DeadLetterDecider.MOST_LETTERS / 1_000; batch++) {
+        for (int batch = 0; batch < 101; batch++) {
             die(1_000);
         }
-        assertThat(p.machine.deadLetters().held(GROUP)).isEqualTo(DeadLetterDecider.MOST_LETTERS);
-        p.produce(1);
-        for (int attempt = 1; attempt < 4; attempt++) {
-            LeasedRun run = receiveOne();
-            assertThat(run.attempt()).isEqualTo(attempt);
-            fail(run);
-            p.now += 1_000;
-        }
-        p.committed(p.leader.decideDropLetters(GROUP, List.of(0L), p.now));
-        assertThat(p.receive(1).leases()).as("there is room again").isEmpty();
-        assertThat(p.machine.deadLetters().held(GROUP)).isEqualTo(DeadLetterDecider.MOST_LETTERS);
+        assertThat(p.machine.deadLetters().held(GROUP)).isEqualTo(101_000);
         assertThat(outstanding()).isZero();
+        for (long left = 96_000; left > 0; left -= 5_000) {
+            p.waiting(p.leader.decideDeleteGroup(GROUP, p.now));
+            assertThat(p.committed(p.leader.decideDeleteGroup(GROUP, p.now))).isFalse();
+            assertThat(p.machine.deadLetters().held(GROUP)).isEqualTo(left);
+        }
+        assertThat(p.committed(p.leader.decideDeleteGroup(GROUP, p.now))).isTrue();
+        assertThat(p.machine.groups().names()).isEmpty();
     }
 
     @Test

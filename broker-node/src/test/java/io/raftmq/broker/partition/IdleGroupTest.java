@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AcquireRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
+import io.raftmq.meta.record.FeatureLevel;
 import org.junit.jupiter.api.Test;
 
 /** Groups that never registered, as those of pull consumers, and when they are forgotten. */
@@ -73,7 +74,9 @@ class IdleGroupTest {
 
     @Test
     void theirPlacesAreOthersThen() {
-        p = new TestPartition(new PartitionLimits(1 << 20, 32 << 20, 4_096, 20_000, 86_400_000, 2, 10_000, 100_000));
+        p = new TestPartition(
+                new PartitionLimits(1 << 20, 32 << 20, 4_096, 20_000, 86_400_000, 2, 10_000, 100_000),
+                FeatureLevel.DORMANT_GROUPS - 1);
         p.produce(10);
         p.committed(commit("a", 4, 0));
         CommitOffsetRequest.Builder member =

@@ -2,6 +2,8 @@ package io.raftmq.broker.partition;
 
 import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.format.EntryBuilder;
+import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.PartitionLimits;
@@ -92,6 +94,9 @@ final class RandomPartitionLog {
         p.featureLevel = FeatureLevel.SUPPORTED;
         for (int step = 0; step < steps; step++) {
             act(random.nextInt(1_000));
+            if (step % 100 == 0) {
+                p.leader.decideDormancy(false, p.now);
+            }
         }
         commit(Integer.MAX_VALUE);
         p.machine.stopLeading();
@@ -100,6 +105,16 @@ final class RandomPartitionLog {
         p.leaderChange();
         p.leader.decideOverdue(p.now);
         commit(Integer.MAX_VALUE);
+    }
+
+    /** Ends the log with a seal, after which no send is accepted. */
+    RandomPartitionLog sealed() {
+        p.machine.stopLeading();
+        p.term++;
+        EntryBuilder entry = new EntryBuilder(0, p.now, 0);
+        entry.add(new PartitionRecord.Seal());
+        append(entry.build());
+        return this;
     }
 
     /** Waiting retries spill once a group has half of {@code maxRuns} in memory. */
@@ -111,7 +126,7 @@ final class RandomPartitionLog {
                         usual.maxUnappliedEntries(),
                         usual.maxProducers(),
                         usual.producerIdleMs(),
-                        usual.maxGroups(),
+                        2,
                         maxRuns,
                         usual.maxOutstandingMessages())
                 .with(new TransactionLimits(1_000, 256, 500, 30_000, 10, 0));

@@ -14,6 +14,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.StartFrom;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -432,7 +433,8 @@ class SharedGroupTest {
 
     @Test
     void groupsAreBoundedAndCanBeDeleted() {
-        TestPartition small = new TestPartition(new PartitionLimits(1 << 20, 1 << 20, 100, 10, 86_400_000, 1, 10, 10));
+        TestPartition small = new TestPartition(
+                new PartitionLimits(1 << 20, 1 << 20, 100, 10, 86_400_000, 1, 10, 10), FeatureLevel.DORMANT_GROUPS - 1);
         small.produce(2);
         long lease = only(small.receive(2)).leaseId();
         small.refused(

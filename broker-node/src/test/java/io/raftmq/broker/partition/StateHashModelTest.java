@@ -105,7 +105,7 @@ class StateHashModelTest {
     void aRestartBeforeEachEntryChangesNoByte() throws Exception {
         Set<Integer> recordTypes = new TreeSet<>();
         for (int seed = 1; seed <= SEEDS; seed++) {
-            RandomPartitionLog log = new RandomPartitionLog(new Random(seed), STEPS);
+            RandomPartitionLog log = new RandomPartitionLog(new Random(seed), STEPS).sealed();
             TestState steadyState = new TestState();
             TestState restartedState = new TestState();
             PartitionMachine steady = new PartitionMachine(PartitionLimits.DEFAULT);

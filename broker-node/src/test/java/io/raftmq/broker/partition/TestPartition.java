@@ -53,6 +53,11 @@ public final class TestPartition {
     }
 
     public TestPartition(PartitionLimits limits) {
+        this(limits, FeatureLevel.SUPPORTED);
+    }
+
+    public TestPartition(PartitionLimits limits, int level) {
+        featureLevel = level;
         machine = new PartitionMachine(limits, group -> settings, () -> featureLevel);
         machine.load(state);
         leader = machine.startLeading(term);

@@ -45,7 +45,7 @@ final class DeadLetterCalls {
     }
 
     /** One page of a partition's letters, and where the next one begins: -1 if there is none. */
-    private record Page(List<DeadLetter> letters, long next) {}
+    private record Page(List<DeadLetter> letters, long next, long held) {}
 
     /** Letters that fit, with their messages; {@code partitions} in order, from {@code after} on. */
     DeadLetterPage list(
@@ -89,13 +89,18 @@ final class DeadLetterCalls {
         long taken = 0;
         for (TopicPartition partition : partitions) {
             long from = 0;
-            while (from >= 0) {
+            // Resent messages may fail again meanwhile. Their new letters must not keep this going.
+            long left = Long.MAX_VALUE;
+            while (from >= 0 && left > 0) {
                 Page page = page(group, partition, from, filter.looksIntoMessages());
+                left = from == 0 ? page.held() : left;
                 List<Long> numbers = page.letters().stream()
+                        .limit(left)
                         .filter(filter::fits)
                         .map(DeadLetter::number)
                         .toList();
                 taken += numbers.isEmpty() ? 0 : take(group, partition, numbers, api);
+                left -= page.letters().size();
                 from = page.next();
             }
         }
@@ -131,7 +136,10 @@ final class DeadLetterCalls {
         StoredBatches.Source source = new StoredBatches.Source(partition.topic(), topicUid[0], partition.partition());
         List<DeadLetter> letters = letters(group, source, reply);
         boolean more = reply.header().getMore() && !letters.isEmpty();
-        return new Page(letters, more ? letters.get(letters.size() - 1).number() + 1 : -1);
+        return new Page(
+                letters,
+                more ? letters.get(letters.size() - 1).number() + 1 : -1,
+                reply.header().getHeld());
     }
 
     private static List<DeadLetter> letters(

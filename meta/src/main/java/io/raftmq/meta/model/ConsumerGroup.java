@@ -1,7 +1,6 @@
 package io.raftmq.meta.model;
 
 import io.raftmq.client.wire.proto.GroupMode;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -40,13 +39,15 @@ public record ConsumerGroup(
         boolean takenOver,
         List<String> formerTopics) {
     private static final int CHARS_OF_AN_ENTRY = 200;
+    private static final SharedMaps<String> FILTERS = new SharedMaps<>();
+    private static final SharedMaps<TopicSeen> SEEN = new SharedMaps<>();
 
     /** In {@link #copyOf}: a recovery made the group from its partitions, which do not tell queue-bound from exclusive. */
     public static final String RECOVERED = "recovered";
 
     public ConsumerGroup {
-        subscriptions = Collections.unmodifiableSortedMap(new TreeMap<>(subscriptions));
-        seen = Collections.unmodifiableSortedMap(new TreeMap<>(seen));
+        subscriptions = FILTERS.copyOf(subscriptions);
+        seen = SEEN.copyOf(seen);
         formerTopics = List.copyOf(formerTopics);
     }
 

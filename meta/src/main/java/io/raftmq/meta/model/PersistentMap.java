@@ -3,8 +3,10 @@ package io.raftmq.meta.model;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
@@ -44,11 +46,34 @@ public final class PersistentMap<K extends Comparable<? super K>, V> extends Abs
     public @Nullable V get(@Nullable Object key) {
         @SuppressWarnings("unchecked") // a foreign type fails in compareTo, as in TreeMap
         K wanted = (K) key;
+        Tree<K, V> found = subtree(wanted);
+        return found == null ? null : found.value;
+    }
+
+    /** The keys that {@code other} lacks or binds to another value. Fast if one map derives from the other: shared subtrees are skipped. */
+    public List<K> keysDifferingIn(PersistentMap<K, V> other) {
+        List<K> keys = new ArrayList<>();
+        other.addDiffering(root, keys);
+        return keys;
+    }
+
+    private void addDiffering(@Nullable Tree<K, V> tree, List<K> keys) {
+        Tree<K, V> own = tree == null ? null : subtree(tree.key);
+        if (tree != null && !tree.equals(own)) {
+            addDiffering(tree.left, keys);
+            if (own == null || !own.value.equals(tree.value)) {
+                keys.add(tree.key);
+            }
+            addDiffering(tree.right, keys);
+        }
+    }
+
+    private @Nullable Tree<K, V> subtree(@Nullable K wanted) {
         Tree<K, V> at = root;
         while (at != null && wanted != null) {
             int order = wanted.compareTo(at.key);
             if (order == 0) {
-                return at.value;
+                return at;
             }
             at = order < 0 ? at.left : at.right;
         }

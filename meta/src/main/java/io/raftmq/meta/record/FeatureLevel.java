@@ -70,6 +70,9 @@ public final class FeatureLevel {
     /** From here on partitions count what became of each group's messages: its ledger. */
     public static final int LEDGERS = 4;
 
+    /** From here on unused groups leave memory, so a partition can have any number, and their drained retry topics are deleted. */
+    public static final int DORMANT_GROUPS = 4;
+
     /** From here on settings change without a restart, and moves are queued for a rebalance or a new replication factor. */
     public static final int LIVE_CHANGES = 3;
 

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** Decides who of an assigned group's members has which partition, one {@link AssignmentStep} after the other. */
 final class AssignmentRules {
@@ -26,8 +27,15 @@ final class AssignmentRules {
     static List<MetaRecord> due(MetadataImage image, LeaderMemory memory, long now) {
         List<MetaRecord> records = new ArrayList<>();
         int changes = 0;
-        for (ConsumerGroup group : image.groups().values()) {
-            if (group.isAssigned() && changes < CHANGES_PER_ROUND) {
+        SortedSet<String> inUse = new TreeSet<>(memory.members().groups());
+        image.assignments().forEach((name, assignment) -> {
+            if (!assignment.owners().isEmpty()) {
+                inUse.add(name);
+            }
+        });
+        for (String name : inUse) {
+            ConsumerGroup group = image.groups().get(name);
+            if (group != null && group.isAssigned() && changes < CHANGES_PER_ROUND) {
                 Optional<MetaRecord> step = step(group, image, memory, Map.of(), now);
                 step.ifPresent(records::add);
                 changes += step.map(record -> record.getGroupAssigned().getChangesCount())

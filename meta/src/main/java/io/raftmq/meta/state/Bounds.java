@@ -18,7 +18,7 @@ final class Bounds {
     static final int MAX_PARTITIONS = 50_000;
 
     static final int MAX_TOPICS = 50_000;
-    static final int MAX_GROUPS = 50_000;
+    static final int MAX_GROUPS = 100_000;
     static final int MAX_QUOTAS = 10_000;
     static final int MAX_USERS = 10_000;
     static final int MAX_GRANTS_PER_USER = 1_000;
@@ -121,6 +121,13 @@ final class Bounds {
 
     static void range(String what, long value, long min, long max) {
         check(value >= min && value <= max, what + " is " + value + "; it must be " + min + " to " + max);
+    }
+
+    static void roomForGroup(MetadataImage image) {
+        check(
+                image.groups().size() < MAX_GROUPS,
+                "the cluster has reached its limit of " + MAX_GROUPS
+                        + " consumer groups; delete unused ones with raftmq group delete");
     }
 
     static void atMost(String what, int count, int max) {

@@ -123,7 +123,7 @@ final class ClassicGroupRules {
     }
 
     private static ConsumerGroup created(RegisterClassicGroupRequest request, MetadataImage image) {
-        Bounds.atMost("groups", image.groups().size() + 1, Bounds.MAX_GROUPS);
+        Bounds.roomForGroup(image);
         long version = image.cluster().subscriptionFloor() + 1;
         SortedMap<String, String> wanted = subscriptions(Map.of(), request, image);
         return new ConsumerGroup(

@@ -57,7 +57,7 @@ final class GroupCopyRules {
                     "group " + name + " exists, and a copy of " + source.name()
                             + " would overwrite its progress: choose another name, or delete it first");
         }
-        Bounds.atMost("groups", image.groups().size() + 1, Bounds.MAX_GROUPS);
+        Bounds.roomForGroup(image);
         // Below this level, older replicas would drop the mark. A repeat is then only recognised by the same leader.
         boolean stored = image.featureLevel() >= FeatureLevel.INTEGRITY;
         long version = image.cluster().subscriptionFloor() + 1;

@@ -1,8 +1,11 @@
 package io.raftmq.meta.state;
 
 import io.raftmq.meta.model.ConsumerGroup;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +28,8 @@ public final class GroupMembers {
     /** Stands for the members of a classic group, whose subscriptions are reported together. */
     static final String ALL_CLASSIC = "";
 
+    private static final int MAX_DEPARTED_USES = 1_000;
+
     private final long sessionMs;
     private long leaderSince;
     private final Set<String> seenCreated = new HashSet<>();
@@ -38,11 +43,14 @@ public final class GroupMembers {
     /** Of classic groups, as reported with their members. */
     private final Map<String, List<String>> conflicts = new HashMap<>();
 
-    private final Map<String, SubscriptionUse> uses = new HashMap<>();
+    private final Map<String, SubscriptionUse> uses = new LinkedHashMap<>(16, 0.75f, true);
+    /** A group without an entry in {@link #uses} may have used its subscriptions until then. */
+    private long usesKnownSince;
 
     GroupMembers(long sessionMs, long now) {
         this.sessionMs = sessionMs;
         this.leaderSince = now;
+        this.usesKnownSince = now;
     }
 
     /** The group came to be under this leader. */
@@ -84,7 +92,7 @@ public final class GroupMembers {
 
     /** The subscriptions of the group's live members. */
     SubscriptionUse use(String group, long now) {
-        SubscriptionUse use = uses.computeIfAbsent(group, name -> new SubscriptionUse(leaderSince));
+        SubscriptionUse use = uses.computeIfAbsent(group, name -> new SubscriptionUse(usesKnownSince));
         Map<String, Seen> members = lastSeen.getOrDefault(group, new TreeMap<>());
         Predicate<@Nullable Seen> live = seen -> seen != null && now - seen.at() < sessionMs;
         use.retainMembers(member ->
@@ -113,6 +121,11 @@ public final class GroupMembers {
         lastSeen.remove(group);
         seenCreated.remove(group);
         departed.remove(group);
+    }
+
+    /** The groups that may have live members. */
+    Set<String> groups() {
+        return Collections.unmodifiableSet(lastSeen.keySet());
     }
 
     /** The members seen within a session. */
@@ -162,6 +175,12 @@ public final class GroupMembers {
         lastSeen.values().forEach(members -> members.values().removeIf(seen -> now - seen.at() >= sessionMs));
         lastSeen.values().removeIf(Map::isEmpty);
         conflicts.keySet().retainAll(lastSeen.keySet());
+        for (Iterator<String> oldest = uses.keySet().iterator(); uses.size() > lastSeen.size() + MAX_DEPARTED_USES; ) {
+            if (!lastSeen.containsKey(oldest.next())) {
+                oldest.remove();
+                usesKnownSince = now;
+            }
+        }
         if (now - leaderSince >= sessionMs) {
             seenCreated.clear();
             departed.clear();
@@ -171,6 +190,7 @@ public final class GroupMembers {
     /** The leader itself stood still that long. */
     void forgive(long pausedMs) {
         leaderSince += pausedMs;
+        usesKnownSince += pausedMs;
         uses.values().forEach(use -> use.forgive(pausedMs));
         lastSeen.values()
                 .forEach(members -> members.replaceAll(

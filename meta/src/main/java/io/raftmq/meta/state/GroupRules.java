@@ -138,7 +138,7 @@ final class GroupRules {
 
     private static ConsumerGroup created(
             SubscribeRequest request, SortedMap<String, String> wanted, MetadataImage image) {
-        Bounds.atMost("groups", image.groups().size() + 1, Bounds.MAX_GROUPS);
+        Bounds.roomForGroup(image);
         long version = image.cluster().subscriptionFloor() + 1;
         SortedMap<String, TopicSeen> seen = new TreeMap<>();
         wanted.keySet().forEach(topic -> seen.put(topic, seen(image, topic)));

@@ -61,4 +61,16 @@ class PersistentMapTest {
         assertThat(map).hasSize(100_000);
         assertThat(map.get(99_999)).isEqualTo(99_999);
     }
+
+    @Test
+    void findsTheKeysThatDiffer() {
+        PersistentMap<Integer, Integer> before = PersistentMap.empty();
+        for (int key = 0; key < 100; key++) {
+            before = before.with(key, key);
+        }
+        PersistentMap<Integer, Integer> after =
+                before.without(63).with(7, -7).with(8, 8).with(200, 0);
+        assertThat(before.keysDifferingIn(after)).containsExactly(7, 63);
+        assertThat(after.keysDifferingIn(before)).containsExactly(7, 200);
+    }
 }

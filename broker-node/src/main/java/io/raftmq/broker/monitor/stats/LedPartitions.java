@@ -137,13 +137,18 @@ final class LedPartitions {
     /** A group's counters in a topic go together, so that their sum never falls. */
     private void forgetDeleted(List<LedPartition> states, MetadataImage image) {
         Map<Long, Set<String>> withProgress = new HashMap<>();
+        Set<Long> withDormant = new HashSet<>();
         for (LedPartition state : states) {
             Set<String> names = withProgress.computeIfAbsent(state.getTopicUid(), uid -> new HashSet<>());
             state.getGroupsList().forEach(group -> names.add(group.getGroup()));
+            if (state.getDormantGroups() > 0) {
+                withDormant.add(state.getTopicUid());
+            }
         }
         counters.forgetTopics(image::wasDeleted);
         counters.partitions()
-                .forEach((id, partition) -> partition.retainGroups(name -> isRegistered(image, name)
+                .forEach((id, partition) -> partition.retainGroups(name -> (isRegistered(image, name)
+                                && !withDormant.contains(id.topicUid()))
                         || withProgress.getOrDefault(id.topicUid(), Set.of()).contains(name)));
     }
 
@@ -166,6 +171,9 @@ final class LedPartitions {
                                 .setMessagesOut(out.messages())
                                 .setBytesOut(out.bytes()));
             }
+        }
+        if (state.getDormantGroups() > 0) {
+            delivered.clear(); // a dormant group would be shown as not started
         }
         delivered.forEach((group, out) -> all.addGroups(GroupStanding.newBuilder()
                 .setGroup(group)

@@ -122,13 +122,14 @@ final class PartitionReader {
             if (firstNew < 0) {
                 firstNew = machine.messages().offsetForTime(meter.tickMs());
             }
-            groups = machine.groups().names().iterator();
+            groups = machine.groups().residentNames().iterator();
             state.setTopicUid(partition.id().topicUid())
                     .setPartition(partition.id().partition())
                     .setTerm(status.servingTerm())
                     .setLogStartOffset(machine.logStartOffset())
                     .setEndOffset(machine.endOffset())
                     .setBytes(machine.retainedBytes())
+                    .setDormantGroups(machine.groups().dormant())
                     .setOldestStoreTimeMs(storeTime(machine, machine.logStartOffset()))
                     .setPendingTimers(status.pendingTimers())
                     .setOpenTransactions(status.openTransactions());

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,9 @@ final class SnapshotBuilder {
     private final Map<Integer, List<PartitionStats>> ledByNode = new HashMap<>();
     private final Map<String, List<SubscriptionStats>> byGroup = new HashMap<>();
 
+    private final Set<String> topicsWithDormant = new HashSet<>();
+    private boolean listsDormant = true;
+
     private record Reported(NodeReport node, LedPartition partition) {}
 
     SnapshotBuilder(MetadataImage image, Baseline baseline, long nowMs) {
@@ -45,10 +49,19 @@ final class SnapshotBuilder {
         this.nowMs = nowMs;
     }
 
+    /** Leaves out the groups that no partition reports because they are dormant. They have no figures to sample or export. */
+    SnapshotBuilder withoutDormantGroups() {
+        listsDormant = false;
+        return this;
+    }
+
     /** @param failures why each node without a report has none */
     ClusterStats build(Map<Integer, NodeReport> reports, Map<Integer, String> failures) {
         for (NodeReport node : reports.values()) {
             for (LedPartition partition : node.getPartitionsList()) {
+                if (partition.getDormantGroups() > 0) {
+                    image.topic(partition.getTopicUid()).ifPresent(topic -> topicsWithDormant.add(topic.name()));
+                }
                 // A deposed leader may not know it yet.
                 reported.merge(
                         Baseline.idOf(partition),
@@ -57,6 +70,9 @@ final class SnapshotBuilder {
             }
         }
         for (ConsumerGroup group : image.groups().values()) {
+            if (!listsDormant && mayBeDormant(group)) {
+                continue;
+            }
             byGroup.put(group.name(), new ArrayList<>());
             for (String topic : group.subscriptions().keySet()) {
                 subscribers.computeIfAbsent(topic, name -> new ArrayList<>()).add(group.name());
@@ -72,6 +88,13 @@ final class SnapshotBuilder {
                 .map(node -> node(node, reports.get(node.id()), failures))
                 .toList();
         return new ClusterStats(nowMs, image, nodes, topics, groups);
+    }
+
+    private boolean mayBeDormant(ConsumerGroup group) {
+        return !topicsWithDormant.isEmpty()
+                && group.subscriptions().keySet().stream()
+                        .allMatch(topic -> topicsWithDormant.contains(topic)
+                                || image.topic(topic).isEmpty());
     }
 
     private NodeStats node(Node node, @Nullable NodeReport report, Map<Integer, String> failures) {
@@ -147,6 +170,8 @@ final class SnapshotBuilder {
                 started |= progress.offset() >= 0;
                 backlog = backlog.plus(progress.backlog());
                 rates = rates.plus(progress.rates());
+            } else if (partition.report().getDormantGroups() > 0) {
+                complete = false;
             } else if (partition.messages() > 0) {
                 backlog = backlog.plus(Backlog.of(rule, Backlog.NOT_STARTED, partition.report(), nowMs));
             }

@@ -136,6 +136,7 @@ public final class Stats implements AutoCloseable {
         return report.get(last -> 0)
                 .thenApplyAsync(
                         own -> new SnapshotBuilder(node.image().get(), Baseline.NONE, nowMs())
+                                .withoutDormantGroups()
                                 .build(Map.of(own.getNodeId(), own), Map.of()),
                         thread);
     }
@@ -201,7 +202,8 @@ public final class Stats implements AutoCloseable {
             sampleBefore = lastSample;
             lastSample = lastSample.advancedTo(reports.values(), image);
         }
-        return new SnapshotBuilder(image, sampleBefore, nowMs()).build(reports, failures);
+        SnapshotBuilder builder = new SnapshotBuilder(image, sampleBefore, nowMs());
+        return (isSample ? builder.withoutDormantGroups() : builder).build(reports, failures);
     }
 
     /** Store times follow the cluster's median clock, so ages do too. */

@@ -159,9 +159,7 @@ public final class AdoptionDecider {
         if (group == null) {
             return opener.tooManyGroups();
         }
-        if (request.getDead() && !deadLetters.hasRoom(group, 1)) {
-            return TakeoverDecider.noRoom(group);
-        }
+
         if (!request.getDead()
                 && group.outstanding().residentRuns() >= pipeline.limits().maxOutstandingRuns() / 2) {
             return new Decision.Refused<>(

@@ -156,7 +156,10 @@ public final class ClassicDecider {
             return null;
         }
         if (splits.size() > pipeline.limits().maxGroups()) {
-            splits.keySet().removeIf(group -> opener.find(group) == null);
+            splits.keySet()
+                    .removeIf(group -> !group.equals(name)
+                            && (pipeline.view().groups.subscriptionVersion(group) < 0
+                                    || applied.groups.dormant().find(group) != null));
         }
         FilterPositions split = splits.computeIfAbsent(name, key -> new FilterPositions(queue));
         split.follow(queue);
@@ -265,6 +268,9 @@ public final class ClassicDecider {
         String name = fence.getGroup();
         if (fence.getClassic().getBroadcast()) {
             return null;
+        }
+        if (opener.isFull() && opener.find(name) == null) {
+            return opener.tooManyGroups(); // its commits would be refused, and the client would not notice
         }
         if (takeover.isOfOtherKind(opener.find(name), ClassicQueue.EPOCH)) {
             // The gateway then asks for the offset, which converts the group.

@@ -31,13 +31,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves messages into dead letter queues and out of them. A queue holds no more than {@link #MOST_LETTERS}: at the bound
- * messages stay with their group and are tried on. Letters are read from the applied state, so one that is on its way into
+ * Moves messages into dead letter queues and out of them. Only the disk limits a queue.
+ * Letters are read from the applied state, so one that is on its way into
  * a queue is not seen yet, and one that is on its way out is left alone.
  */
 public final class DeadLetterDecider {
-    /** Letters of one group in one partition. */
-    public static final int MOST_LETTERS = 100_000;
+    /** Letters of a deleted group that are on their way out at one time. */
+    private static final int MAX_CLEARED = 5_000;
     /** Letters that one request, or one round of cleaning up, takes out. */
     static final int MOST_AT_ONCE = 1_000;
 
@@ -50,8 +50,6 @@ public final class DeadLetterDecider {
     private final Map<Integer, Set<Long>> leaving = new HashMap<>();
     /** By group number: offsets of messages that become letters with entries not applied yet. */
     private final Map<Integer, Set<Long>> arriving = new HashMap<>();
-    /** By group number: no letter lies below it, so looking for the oldest need not begin at the first ever. */
-    private final Map<Integer, Long> oldest = new HashMap<>();
 
     DeadLetterDecider(
             Pipeline pipeline, GroupOpener opener, MessagePlaces places, MessageStories stories, RetryCounts counts) {
@@ -60,16 +58,6 @@ public final class DeadLetterDecider {
         this.places = places;
         this.stories = stories;
         this.counts = counts;
-    }
-
-    /** Whether the group's dead letter queue takes {@code messages} more. */
-    boolean hasRoom(ConsumerGroup group, long messages) {
-        return messages <= room(group);
-    }
-
-    /** How many more letters the group's queue takes. */
-    long room(ConsumerGroup group) {
-        return MOST_LETTERS - group.deadLetters().held();
     }
 
     /**
@@ -188,26 +176,28 @@ public final class DeadLetterDecider {
         }
     }
 
-    /** Forgets all letters of a group that is to be deleted; false if some are still on their way in or out. */
+    /** Drops letters of a group that is to be deleted; false if it must be called again once that is applied. */
     boolean clear(ConsumerGroup group, long time) {
-        List<Letter> all = letters(group, MOST_LETTERS, Long.MAX_VALUE);
-        if (all.size() < group.deadLetters().held()) {
+        if (leaving.getOrDefault(group.number(), Set.of()).size() >= MAX_CLEARED) {
+            return false;
+        }
+        List<Letter> all = letters(group, MAX_CLEARED, Long.MAX_VALUE);
+        if (all.size() < Math.min(MAX_CLEARED, group.deadLetters().held())) {
             return false;
         }
         for (int from = 0; from < all.size(); from += MOST_AT_ONCE) {
             List<Letter> some = all.subList(from, Math.min(all.size(), from + MOST_AT_ONCE));
             leave(group, some, pipeline.append(new Drop(group.number(), List.copyOf(some)), time));
         }
-        return true;
+        return group.deadLetters().held() == 0;
     }
 
     private List<Letter> letters(ConsumerGroup group, int most, long deadUntilMs) {
         List<Letter> found = new ArrayList<>();
         DeadLetterIndex index = places.lettersOf(group);
         if (index != null) {
-            long[] first = {index.end()};
-            index.scan(oldest.getOrDefault(group.number(), 0L), letter -> {
-                first[0] = Math.min(first[0], letter.number());
+
+            index.scan(0, letter -> {
                 if (letter.deadMs() > deadUntilMs) {
                     return false; // they come in the order of their death
                 }
@@ -216,7 +206,6 @@ public final class DeadLetterDecider {
                 }
                 return found.size() < most;
             });
-            oldest.put(group.number(), first[0]);
         }
         return found;
     }

@@ -48,8 +48,8 @@ final class ExpiryDecider {
         }
         List<Run> runs = new ArrayList<>();
         all.forEach(range -> runs.addAll(group.outstanding().within(range.first(), range.end())));
-        long messages = runs.stream().mapToLong(Run::count).sum();
-        if (toDeadLetters(group) && deadLetters.hasRoom(group, messages)) {
+
+        if (toDeadLetters(group)) {
             return deadLetters.bury(group, runs, DeadReason.EXPIRED, "", time);
         }
         return pipeline.append(new Expire(group.number(), LeaseDecider.relative(all, group.cursor())), time);

@@ -167,14 +167,14 @@ final class FailureDecider {
         deadLetters.bury(group, burial.dead, failure.reason(), failure.note(), time);
     }
 
-    /** As many messages as one look buries and the queue has room for, and those that are left. */
-    private final class Burial {
+    /** As many messages as one look buries, and those that are left. */
+    private static final class Burial {
         private final List<Run> dead = new ArrayList<>();
         private final List<Run> left = new ArrayList<>();
         private long room;
 
         Burial(ConsumerGroup group) {
-            room = mayBury(group) ? Math.min(MOST_AT_ONCE, deadLetters.room(group)) : 0;
+            room = mayBury(group) ? MOST_AT_ONCE : 0;
         }
 
         void take(Run run) {
@@ -197,8 +197,8 @@ final class FailureDecider {
                 && settingsOf(group).isExhausted(run.attempt());
     }
 
-    private boolean mayBury(ConsumerGroup group) {
-        return !DeadLetterNames.isReader(group.name()) && deadLetters.room(group) > 0;
+    private static boolean mayBury(ConsumerGroup group) {
+        return !DeadLetterNames.isReader(group.name());
     }
 
     /** Schedules the next attempts; those that share a delay share a record. */

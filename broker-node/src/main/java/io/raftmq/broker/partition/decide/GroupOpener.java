@@ -5,34 +5,41 @@ import io.raftmq.broker.partition.format.PartitionRecord.RaiseSubscription;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.record.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
-/** Finds groups in the view ahead, and opens new ones within the bound on their number. */
+/** Finds groups in the view ahead, and opens new ones. Their number is limited only below feature level 4. */
 final class GroupOpener {
     private static final int RETRY_AFTER_MS = 1_000;
 
     private final Pipeline pipeline;
 
-    GroupOpener(Pipeline pipeline) {
+    private final EvictionDecider evictions;
+    private final LimitWarnings warnings;
+
+    GroupOpener(Pipeline pipeline, EvictionDecider evictions, LimitWarnings warnings) {
+        this.evictions = evictions;
+        this.warnings = warnings;
         this.pipeline = pipeline;
     }
 
     @Nullable
     ConsumerGroup find(String name) {
         PartitionState view = pipeline.view();
-        return view.groups.find(name, view.head.logStart());
+        return view.groups.use(name, view.head.logStart(), view.head.groupTimeMs());
     }
 
     boolean isFull() {
-        return pipeline.view().groups.size() >= pipeline.limits().maxGroups();
+        return pipeline.view().groups.size() >= pipeline.limits().maxGroups() && !evictions.isEnabled();
     }
 
-    <A> Decision<A> tooManyGroups() {
-        return new Decision.Refused<>(
-                ErrorCode.BUSY,
+    <A> Decision.Refused<A> tooManyGroups() {
+        String reason =
                 "the partition has reached its limit of " + pipeline.limits().maxGroups()
-                        + " consumer groups; delete unused ones (groups of pull consumers expire after a week)",
-                RETRY_AFTER_MS);
+                        + " consumer groups; delete unused ones, or raise the cluster's feature level to "
+                        + FeatureLevel.DORMANT_GROUPS + ", which has no such limit";
+        warnings.warn("group limit", reason, pipeline.view().head.groupTimeMs());
+        return new Decision.Refused<>(ErrorCode.BUSY, reason, RETRY_AFTER_MS);
     }
 
     /**
@@ -56,6 +63,7 @@ final class GroupOpener {
 
     /** Opens a group that is not there yet. */
     ConsumerGroup open(String name, long timeMs) {
+        evictions.beforeOpen(timeMs);
         pipeline.append(new OpenGroup(name), timeMs);
         ConsumerGroup opened = find(name);
         if (opened == null) {

@@ -13,12 +13,10 @@ import java.util.List;
 final class IdleGroupDecider {
     private final Pipeline pipeline;
     private final PartitionState applied;
-    private final GroupOpener opener;
 
-    IdleGroupDecider(Pipeline pipeline, PartitionState applied, GroupOpener opener) {
+    IdleGroupDecider(Pipeline pipeline, PartitionState applied) {
         this.pipeline = pipeline;
         this.applied = applied;
-        this.opener = opener;
     }
 
     Decision<Integer> decideForget(long nowMs) {
@@ -33,13 +31,19 @@ final class IdleGroupDecider {
                 .toList();
         int forgotten = 0;
         for (String name : idle) {
-            ConsumerGroup newest = opener.find(name);
-            if (newest != null && isIdle(newest, pipeline.view(), time)) {
-                pipeline.append(new DeleteGroup(newest.number()), time);
-                forgotten++;
-            }
+            forgotten += forgetIfIdle(name, time) ? 1 : 0;
         }
         return pipeline.afterAll(forgotten);
+    }
+
+    boolean forgetIfIdle(String name, long time) {
+        PartitionState view = pipeline.view();
+        ConsumerGroup newest = view.groups.find(name, view.head.logStart());
+        if (newest == null || !isIdle(newest, view, time)) {
+            return false;
+        }
+        pipeline.append(new DeleteGroup(newest.number()), time);
+        return true;
     }
 
     private static boolean isIdle(ConsumerGroup group, PartitionState state, long time) {

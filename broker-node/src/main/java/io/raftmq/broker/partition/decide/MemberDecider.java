@@ -11,7 +11,7 @@ import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,6 +31,7 @@ public final class MemberDecider {
 
     static final long TOUCH_MS = 3_600_000;
     private static final int FORGOTTEN_AT_ONCE = 1_000;
+    private static final int MAX_READERS = 10_000;
 
     private record Reader(String group, String member) {}
 
@@ -39,7 +40,7 @@ public final class MemberDecider {
     private final GroupOpener opener;
     private final OffsetReads reads;
     /** When members with an offset last fetched from this leader. On a quiet topic their commits are an hour apart. */
-    private final Map<Reader, Long> fetchedMs = new HashMap<>();
+    private final Map<Reader, Long> fetchedMs = new LinkedHashMap<>(16, 0.75f, true);
 
     MemberDecider(Pipeline pipeline, PartitionState applied, GroupOpener opener, OffsetReads reads) {
         this.reads = reads;
@@ -86,6 +87,9 @@ public final class MemberDecider {
         ConsumerGroup group = applied.groups.find(name, applied.head.logStart());
         if (group != null && applied.members.find(group.number(), member) != null) {
             fetchedMs.put(new Reader(name, member), nowMs);
+            if (fetchedMs.size() > MAX_READERS) {
+                fetchedMs.remove(fetchedMs.keySet().iterator().next());
+            }
         }
     }
 
@@ -128,6 +132,16 @@ public final class MemberDecider {
                         Member::group, TreeMap::new, Collectors.mapping(Member::name, Collectors.toList())));
         byGroup.forEach((group, names) -> pipeline.append(new ForgetMembers(group, names), time));
         return pipeline.afterAll(idle.size());
+    }
+
+    void forgetIdle(int group, long cutoffMs, long time) {
+        List<String> idle = pipeline.view().members.of(group).entrySet().stream()
+                .filter(member -> member.getValue().lastMs() < cutoffMs)
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!idle.isEmpty()) {
+            pipeline.append(new ForgetMembers(group, idle), time);
+        }
     }
 
     /** Not, if a commit of the member is on its way: it would be forgotten with what is older. */

@@ -85,9 +85,7 @@ final class OwnerDeadLetterDecider {
             return new Decision.Refused<>(
                     ErrorCode.MESSAGE_GONE, "retention has removed the message at offset " + offset, 0);
         }
-        if (!deadLetters.hasRoom(group, 1)) {
-            return TakeoverDecider.noRoom(group);
-        }
+
         long time = pipeline.time(nowMs);
         long firstFailedMs = Math.max(1, time - request.getFailingForMs());
         Run failed = new Run(offset, 1, request.getAttempts(), 0, 0, false, 0, firstFailedMs, 0);

@@ -76,6 +76,8 @@ public final class PartitionLeader {
 
     private final Pipeline pipeline;
     private final GroupOpener opener;
+    private final EvictionDecider evictions;
+    private final DormantSweep dormant;
     private final OffsetReads reads;
     private final ProduceDecider produce;
     private final ReceiveDecider receive;
@@ -114,7 +116,9 @@ public final class PartitionLeader {
             Function<String, GroupSettings> settings,
             IntSupplier featureLevel) {
         this.pipeline = pipeline;
-        opener = new GroupOpener(pipeline);
+        MessagePlaces places = new MessagePlaces(reader, applied, queue);
+        evictions = new EvictionDecider(pipeline, applied, queue, places);
+        opener = new GroupOpener(pipeline, evictions, warnings);
         reads = new OffsetReads(pipeline, applied.head.endOffset());
         halves = new HalfDecider(pipeline, new CheckWindow(pipeline.limits().transactions()));
         transactions = applied.appliedTransactions();
@@ -122,7 +126,6 @@ public final class PartitionLeader {
         room = new StateRoom(applied);
         produce = new ProduceDecider(
                 pipeline, applied, halves, keyExpiry, room, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_KEYS);
-        MessagePlaces places = new MessagePlaces(reader, applied, queue);
         MessageStories stories = new MessageStories(reader, applied, queue);
         deadLetters = new DeadLetterDecider(pipeline, opener, places, stories, counts);
         spills = new SpillDecider(pipeline, () -> featureLevel.getAsInt() >= FeatureLevel.SPILLED_RETRIES);
@@ -136,7 +139,8 @@ public final class PartitionLeader {
         lease = new LeaseDecider(pipeline, applied, queue, opener, places, failures);
         members = new MemberDecider(pipeline, applied, opener, reads);
         classic = new ClassicDecider(pipeline, applied, opener, reads, takeover);
-        idleGroups = new IdleGroupDecider(pipeline, applied, opener);
+        idleGroups = new IdleGroupDecider(pipeline, applied);
+        dormant = new DormantSweep(pipeline, idleGroups, members, this::overdue);
         copy = new CopyDecider(pipeline, checkpoints, opener, spills, warnings);
         offset = new OffsetDecider(pipeline, applied, queue, opener, members, takeover, deadLetters, reads);
         trim = new TrimDecider(pipeline, applied, queue, opener, new TrimKeeper(pipeline, places, counts));
@@ -218,6 +222,9 @@ public final class PartitionLeader {
             String owner,
             Predicate<KeyedMessage> lost,
             long nowMs) {
+        if (pipeline.view().head.isSealed()) {
+            return SealDecider.refusal();
+        }
         return produce.decide(batch, new SendTerms(terms, dedupeWindowMs, owner, lost), nowMs);
     }
 
@@ -325,7 +332,7 @@ public final class PartitionLeader {
 
     /** Whether the group has a ledger here once everything decided is applied. */
     public boolean hasLedger(String group) {
-        return pipeline.view().head.keepsLedgers() && opener.find(group) != null;
+        return pipeline.view().head.keepsLedgers() && subscriptionVersion(group) >= 0;
     }
 
     /** Is told what groups that read by offset fetch. */
@@ -359,6 +366,11 @@ public final class PartitionLeader {
      */
     public Decision<CommittedOffset> decideAcquire(AcquireRequest request, long version, long nowMs) {
         return offset.decideAcquire(request, version, nowMs);
+    }
+
+    /** Decides whether a retry or dead-letter topic may be deleted. */
+    public SealDecider sealing() {
+        return new SealDecider(pipeline);
     }
 
     /** Decides for the groups of RocketMQ clients. */
@@ -405,9 +417,7 @@ public final class PartitionLeader {
 
     /** The greatest subscription version the group has shown, counting what is on its way; -1 if there is no such group. */
     public long subscriptionVersion(String group) {
-        ConsumerGroup found =
-                pipeline.view().groups.find(group, pipeline.view().head.logStart());
-        return found == null ? -1 : found.subscriptionVersion();
+        return pipeline.view().groups.subscriptionVersion(group);
     }
 
     /**
@@ -450,6 +460,20 @@ public final class PartitionLeader {
     /** Forgets idle groups that never registered; answers how many. */
     public Decision<Integer> decideForgetGroups(long nowMs) {
         return idleGroups.decideForget(nowMs);
+    }
+
+    /**
+     * Evicts unused groups, and does the housekeeping of the next page of dormant ones, whose names it returns.
+     *
+     * @param forgetIdle whether idle pull groups and broadcast members may be forgotten
+     */
+    public List<String> decideDormancy(boolean forgetIdle, long nowMs) {
+        if (pipeline.refused() != null) {
+            return List.of();
+        }
+        long time = pipeline.time(nowMs);
+        evictions.evictIdle(time);
+        return dormant.next(forgetIdle, time);
     }
 
     /** When the next timer is to be fired, group time in ms; Long.MAX_VALUE if there is none, or not before others are applied. */
@@ -531,12 +555,16 @@ public final class PartitionLeader {
         for (ConsumerGroup known : pipeline.view().groups.all()) {
             boolean letters = known.deadLetters().held() > 0;
             if (letters || known.outstanding().nextDeadline() <= time) {
-                ConsumerGroup group = opener.find(known.name());
-                if (group != null) {
-                    failures.sweep(group, time);
-                    deadLetters.expire(group, failures.settingsOf(group), time);
-                }
+                overdue(known.name(), time);
             }
+        }
+    }
+
+    private void overdue(String name, long time) {
+        ConsumerGroup group = pipeline.view().groups.find(name, logStartOffset());
+        if (group != null) {
+            failures.sweep(group, time);
+            deadLetters.expire(group, failures.settingsOf(group), time);
         }
     }
 

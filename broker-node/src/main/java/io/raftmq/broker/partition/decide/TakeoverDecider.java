@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * message and <em>catch up</em>: the cursor and the table stay, fetches pass over what was acked, and commits ack the rest.
  */
 final class TakeoverDecider {
+    private static final int MAX_BURIED = 100_000;
     private static final int RUNS_AT_ONCE = 1_000;
     private static final int RETRY_MS = 1_000;
 
@@ -83,7 +84,7 @@ final class TakeoverDecider {
         }
         long time = pipeline.time(nowMs);
         if (!buryUnreachable(group, time)) {
-            return noRoom(group);
+            return stillBurying(group);
         }
         opener.findOrOpen(name, version, time);
         long unreached = new Unfinished(pipeline.view(), group).firstUnreached();
@@ -113,7 +114,7 @@ final class TakeoverDecider {
             return null;
         }
         if (!buryUnreachable(group, time)) {
-            return noRoom(group);
+            return stillBurying(group);
         }
         if (offset < from) {
             beforeReset(group, offset, time);
@@ -168,13 +169,15 @@ final class TakeoverDecider {
         return next.isEmpty() ? group.cursor() : next.get(0).first();
     }
 
-    /** No fetch reaches the retries that have outlived retention, so they become dead letters. False if those do not fit. */
+    /** No fetch reaches the retries that have outlived retention, so they become dead letters. False if some are left for a later request. */
     private boolean buryUnreachable(ConsumerGroup group, long time) {
         long start = pipeline.view().head.logStart();
+        long buried = 0;
         for (List<Run> old = runs(group, 0, start); !old.isEmpty(); old = runs(group, 0, start)) {
-            if (!deadLetters.hasRoom(group, old.stream().mapToLong(Run::count).sum())) {
+            if (buried >= MAX_BURIED) {
                 return false;
             }
+            buried += old.stream().mapToLong(Run::count).sum();
             deadLetters.bury(group, old, DeadReason.FAILED, DeadLetter.NOTE_UNREACHABLE, time);
         }
         return true;
@@ -184,11 +187,11 @@ final class TakeoverDecider {
         return from < to ? group.outstanding().within(from, to, RUNS_AT_ONCE) : List.of();
     }
 
-    static <A> Decision.Refused<A> noRoom(ConsumerGroup group) {
+    private static <A> Decision.Refused<A> stillBurying(ConsumerGroup group) {
         return new Decision.Refused<>(
                 ErrorCode.BUSY,
-                "the dead letter queue of group " + group.name()
-                        + " is full in this partition; delete dead letters with: raftmq dlq delete",
+                "the retries of group " + group.name()
+                        + " that outlived retention are being moved to its dead letter queue; retry later",
                 RETRY_MS);
     }
 }

@@ -48,7 +48,7 @@ final class TrimDecider {
         }
         long possible = keeper.keep(queue, start, target, time);
         Map<String, Long> skipped = new GroupStandings(pipeline.view()).skippedBelow(possible);
-        if (pipeline.keepsLedgers()) {
+        if (pipeline.keepsLedgers() && hasRoomForLedger()) {
             subscribers.get().forEach((group, version) -> openLedger(group, version, time));
         }
         Trim trim = trimTo(possible);
@@ -58,10 +58,13 @@ final class TrimDecider {
 
     /** Opens a group without a position. Such groups must not take the places of those that consume. */
     private void openLedger(String group, long version, long time) {
-        if (opener.find(group) == null
-                && pipeline.view().groups.size() < pipeline.limits().maxGroups() / 2) {
+        if (hasRoomForLedger() && pipeline.view().groups.subscriptionVersion(group) < 0) {
             opener.findOrOpen(group, version, time);
         }
+    }
+
+    private boolean hasRoomForLedger() {
+        return pipeline.view().groups.size() < pipeline.limits().maxGroups() / 2;
     }
 
     private long target(Retention retention, long time) {

@@ -26,6 +26,8 @@ public sealed interface PartitionRecord
                 PartitionRecord.ChangeVisibility,
                 PartitionRecord.CommitOffset,
                 PartitionRecord.DeleteGroup,
+                PartitionRecord.EvictGroup,
+                PartitionRecord.Seal,
                 PartitionRecord.Trim,
                 PartitionRecord.PackKeys,
                 PartitionRecord.ForgetProducers,
@@ -108,6 +110,12 @@ public sealed interface PartitionRecord
 
     /** A group is forgotten. */
     record DeleteGroup(int group) implements PartitionRecord {}
+
+    /** The group leaves memory until a record names it again. Its outstanding messages were kept before. */
+    record EvictGroup(int group) implements PartitionRecord {}
+
+    /** The partition takes no more messages, because its topic is about to be deleted. */
+    record Seal() implements PartitionRecord {}
 
     /**
      * Retention: what is below {@code logStart} (a batch's beginning, or the end of the queue) is let go.

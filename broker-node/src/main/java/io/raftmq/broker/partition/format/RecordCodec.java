@@ -64,6 +64,11 @@ public final class RecordCodec {
         } else if (record instanceof DeleteGroup r) {
             to.varint(r.group());
             return RecordType.DELETE_GROUP;
+        } else if (record instanceof PartitionRecord.EvictGroup r) {
+            to.varint(r.group());
+            return RecordType.EVICT_GROUP;
+        } else if (record instanceof PartitionRecord.Seal) {
+            return RecordType.SEAL;
         } else if (record instanceof Trim r) {
             to.varint(r.logStart()).varint(r.firstIndex()).varint(r.bytesBefore());
             return RecordType.TRIM;
@@ -144,6 +149,8 @@ public final class RecordCodec {
                 new ChangeVisibility(number(from), why(from), number(from), ranges(from));
             case RecordType.COMMIT_OFFSET -> new CommitOffset(number(from), StateValues.readCommitted(from));
             case RecordType.DELETE_GROUP -> new DeleteGroup(number(from));
+            case RecordType.EVICT_GROUP -> new PartitionRecord.EvictGroup(number(from));
+            case RecordType.SEAL -> new PartitionRecord.Seal();
             case RecordType.TRIM -> new Trim(from.varint(), from.varint(), from.varint());
             case RecordType.PACK_KEYS -> new PartitionRecord.PackKeys();
             case RecordType.SKIP_LEASES -> new SkipLeases(from.varint());

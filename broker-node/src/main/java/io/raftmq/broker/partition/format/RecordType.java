@@ -39,6 +39,8 @@ public final class RecordType {
     static final int RESET_MEMBERS = 62;
     static final int FORGET_MEMBERS = 63;
     static final int PUT_GROUP = 64;
+    static final int EVICT_GROUP = 65;
+    static final int SEAL = 66;
 
     static final int TO_LEASES = 115;
     static final int TO_OFFSETS = 116;
@@ -116,6 +118,7 @@ public final class RecordType {
             case START_LEDGERS, MARK, DISMISS, TRIM_FOR_SPACE, ADVANCE_WITH_REASONS -> FeatureLevel.LEDGERS;
             case TO_LEASES, TO_OFFSETS, ENCLOSE, ADOPT -> FeatureLevel.TAKEOVER;
             case ROTATE_KEYS, FREE_KEYS, COMPLETE_CLAIM -> FeatureLevel.KEY_GENERATIONS;
+            case EVICT_GROUP, SEAL -> FeatureLevel.DORMANT_GROUPS;
             case OWN_HELD -> FeatureLevel.OWNERS;
             case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;
             case SPILL -> FeatureLevel.SPILLED_RETRIES;

@@ -18,6 +18,11 @@ public final class DeadLetterNames {
         return queue.isEmpty() ? reader : SystemTopic.DLQ.of(queue, reader);
     }
 
+    /** What the names of all readers of a group's dead letters begin with. */
+    public static String readersPrefix(String queue) {
+        return SystemTopic.DLQ.of(queue) + BETWEEN;
+    }
+
     /** The reader whose committed offset tells how far a group's dead letters are mirrored. Real readers take leases, and commit none. */
     public static String ofMirror(String group) {
         return of(group, group);

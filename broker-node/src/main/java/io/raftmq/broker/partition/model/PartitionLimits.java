@@ -11,7 +11,7 @@ import io.raftmq.broker.partition.model.transaction.TransactionLimits;
  * @param maxUnappliedEntries as above, counted in entries
  * @param maxProducers producers whose sequences are remembered; the longest idle makes room for a new one
  * @param producerIdleMs a producer that stored nothing for so long is forgotten
- * @param maxGroups consumer groups with state in the partition
+ * @param maxGroups consumer groups in memory, beyond which unused ones become dormant; below feature level 4, all groups
  * @param maxOutstandingRuns runs of outstanding messages a group may have in memory before first delivery stops
  * @param maxOutstandingMessages messages a group may have in those runs; waiting retries are spilled at half of either limit
  * @param held the bounds of held messages

@@ -3,6 +3,7 @@ package io.raftmq.broker.partition.query;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.group.DormantGroup;
 import io.raftmq.broker.partition.state.DeadLetterIndex;
 import io.raftmq.broker.partition.state.PartitionState;
 import java.util.ArrayList;
@@ -27,13 +28,18 @@ public final class DeadLetterQueues {
 
     /** Letters of all groups. */
     public long held() {
-        return state.groups.held().stream()
-                .mapToLong(group -> group.deadLetters().held())
-                .sum();
+        return state.groups.dormant().deadLetters()
+                + state.groups.held().stream()
+                        .mapToLong(group -> group.deadLetters().held())
+                        .sum();
     }
 
     /** Letters of a group. */
     public long held(String group) {
+        DormantGroup dormant = state.groups.dormant().find(group);
+        if (dormant != null) {
+            return dormant.deadLetters();
+        }
         ConsumerGroup found = find(group);
         return found == null ? 0 : found.deadLetters().held();
     }

@@ -4,6 +4,7 @@ import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Ledger;
+import io.raftmq.broker.partition.state.DormantLedgers;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.Unfinished;
 import io.raftmq.broker.partition.state.UnreachedCount;
@@ -46,7 +47,7 @@ public final class GroupLedgers {
 
     public SpaceLoss deletedForSpace(String name) {
         ConsumerGroup group = find(name);
-        Ledger ledger = group == null ? null : state.ledgers.of(group);
+        Ledger ledger = group == null ? null : ledgerOf(group);
         return ledger == null
                 ? new SpaceLoss(0, 0)
                 : new SpaceLoss(ledger.count(Disposition.DELETED_FOR_SPACE), ledger.deletedForSpaceMs());
@@ -82,7 +83,7 @@ public final class GroupLedgers {
                 .setInFlight(backlog.inFlight())
                 .setRetrying(backlog.retrying())
                 .setWaiting(open - backlog.inFlight() - backlog.retrying());
-        Ledger ledger = Objects.requireNonNullElseGet(state.ledgers.of(group), Ledger::new);
+        Ledger ledger = Objects.requireNonNullElseGet(ledgerOf(group), Ledger::new);
         account.setBeforeStart(ledger.count(Disposition.BEFORE_START))
                 .setAcknowledged(ledger.count(Disposition.ACKNOWLEDGED))
                 .setCommitted(ledger.count(Disposition.COMMITTED))
@@ -95,6 +96,11 @@ public final class GroupLedgers {
                 .setDeadLettered(ledger.count(Disposition.DEAD_LETTERED))
                 .setUnknown(ledger.count(Disposition.UNKNOWN));
         return new Reading(account.build(), unfinished.unreached(), state.head.keepsLedgers());
+    }
+
+    private @Nullable Ledger ledgerOf(ConsumerGroup group) {
+        Ledger resident = state.ledgers.of(group);
+        return resident != null ? resident : new DormantLedgers(state).of(group);
     }
 
     private @Nullable ConsumerGroup find(String name) {

@@ -4,6 +4,7 @@ import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.group.DormantGroup;
 import io.raftmq.broker.partition.model.group.LaneCounts;
 import io.raftmq.broker.partition.model.group.OutstandingTable;
 import io.raftmq.broker.partition.model.group.Run;
@@ -31,8 +32,44 @@ public final class GroupStandings {
         return state.groups.names();
     }
 
+    /** Those with a prefix. */
+    public List<String> names(String prefix) {
+        return state.groups.names(prefix);
+    }
+
+    /** Those that are not dormant. */
+    public List<String> residentNames() {
+        return state.groups.held().stream().map(ConsumerGroup::name).sorted().toList();
+    }
+
+    /** How many groups are on disk only. */
+    public int dormant() {
+        return state.groups.dormant().size();
+    }
+
+    public boolean contains(String group) {
+        return state.groups.subscriptionVersion(group) >= 0;
+    }
+
+    public boolean hasStarted(String group) {
+        ConsumerGroup found = find(group);
+        return found != null && state.positionOf(found) >= 0;
+    }
+
+    /** All committed offsets, sorted by group. */
+    public Map<String, CommittedOffset> committed() {
+        Map<String, CommittedOffset> all = new TreeMap<>();
+        state.groups.dormant().forEach(group -> all.compute(group.name(), (name, none) -> group.committed()));
+        state.groups.held().forEach(group -> all.compute(group.name(), (name, none) -> group.committed()));
+        return all;
+    }
+
     /** Where a queue-bound group stands and who has it, or null if nobody was ever here. */
     public @Nullable CommittedOffset committed(String group) {
+        DormantGroup dormant = state.groups.dormant().find(group);
+        if (dormant != null) {
+            return dormant.committed();
+        }
         ConsumerGroup found = find(group);
         return found == null ? null : found.committed();
     }
@@ -75,17 +112,23 @@ public final class GroupStandings {
 
     /** The greatest subscription version with which the group received here; 0 if it has none. */
     public long subscriptionVersion(String group) {
-        ConsumerGroup found = find(group);
-        return found == null ? 0 : found.subscriptionVersion();
+        return Math.max(0, state.groups.subscriptionVersion(group));
     }
 
     /** How many messages each group has not consumed yet, those outstanding among them; of a broadcast group its slowest member. */
     public Map<String, Long> lags() {
         Map<String, Long> lags = new TreeMap<>();
+        state.groups.dormant().forEach(group -> {
+            if (group.position() >= 0) {
+                lags.put(group.name(), lag(group.name(), group.position(), group.outstanding()));
+            }
+        });
         for (ConsumerGroup group : state.groups.all()) {
             long next = state.positionOf(group);
             if (next >= 0) {
-                lags.put(group.name(), lag(group, next));
+                lags.put(
+                        group.name(),
+                        lag(group.name(), next, group.outstanding().messages()));
             }
         }
         return lags;
@@ -111,7 +154,7 @@ public final class GroupStandings {
                 : Math.min(next, table.first(1).get(0).first());
         return new GroupBacklog(
                 next,
-                next < 0 ? 0 : lag(group, next),
+                next < 0 ? 0 : lag(name, next, table.messages()),
                 table.leasedMessages(),
                 Math.max(0, waiting - due),
                 lanes,
@@ -120,9 +163,8 @@ public final class GroupStandings {
     }
 
     /** Of who reads dead letters it may be too much: some left the queue, and what is done with stays in it. */
-    private long lag(ConsumerGroup group, long next) {
-        long outstanding = group.outstanding().messages();
-        String lettersOf = DeadLetterNames.queueOf(group.name());
+    private long lag(String group, long next, long outstanding) {
+        String lettersOf = DeadLetterNames.queueOf(group);
         if (lettersOf == null) {
             return state.head.endOffset() - Math.max(next, state.head.logStart()) + outstanding;
         }
@@ -132,9 +174,9 @@ public final class GroupStandings {
                 : Math.min(dead.deadLetters().held(), dead.deadLetters().next() - next + outstanding);
     }
 
-    /** How many messages each group would never get if the queue began at {@code logStart}; groups that miss none are left out. */
+    /** How many messages each group in memory would never get if the queue began at {@code logStart}; groups that miss none are left out. */
     public Map<String, Long> skippedBelow(long logStart) {
-        Map<String, Long> skipped = positions();
+        Map<String, Long> skipped = positionsInMemory();
         skipped.values().removeIf(next -> next >= logStart);
         skipped.replaceAll((group, next) -> logStart - next);
         return skipped;
@@ -142,6 +184,16 @@ public final class GroupStandings {
 
     /** The first offset that each group has not come to, of those that have begun here. Readers of dead letters are left out. */
     public Map<String, Long> positions() {
+        Map<String, Long> positions = positionsInMemory();
+        state.groups.dormant().forEach(group -> {
+            if (group.position() >= 0 && !DeadLetterNames.isReader(group.name())) {
+                positions.putIfAbsent(group.name(), Math.max(group.position(), state.head.logStart()));
+            }
+        });
+        return positions;
+    }
+
+    private Map<String, Long> positionsInMemory() {
         Map<String, Long> positions = new TreeMap<>();
         for (ConsumerGroup group : state.groups.all()) {
             long next = DeadLetterNames.isReader(group.name()) ? -1 : state.positionOf(group);

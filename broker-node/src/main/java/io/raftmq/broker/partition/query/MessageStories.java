@@ -28,13 +28,18 @@ import io.raftmq.broker.partition.state.QueueIndex;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.MessageTraits;
 import io.raftmq.store.StateReader;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Tells messages' stories from a replica's applied state. */
 public final class MessageStories {
+    /** Each one is loaded on the partition's loop. */
+    private static final int MAX_DORMANT_SEARCHED = 1_000;
+
     private final StateReader state;
     private final PartitionState applied;
     private final QueueIndex queue;
@@ -47,10 +52,14 @@ public final class MessageStories {
 
     /** The groups behind {@code after}, by name, that have a story with the message; readers of dead letters have none. */
     public List<String> groupsAfter(String after, Predicate<String> visible, int most) {
-        return applied.groups.names().stream()
-                .filter(name -> name.compareTo(after) > 0 && !DeadLetterNames.isReader(name) && visible.test(name))
-                .limit(most)
-                .toList();
+        Predicate<String> wanted =
+                name -> name.compareTo(after) > 0 && !DeadLetterNames.isReader(name) && visible.test(name);
+        List<String> names = new ArrayList<>();
+        applied.groups
+                .dormant()
+                .scan(after, group -> !wanted.test(group.name()) || (names.add(group.name()) && names.size() < most));
+        applied.groups.held().stream().map(ConsumerGroup::name).filter(wanted).forEach(names::add);
+        return names.stream().sorted().limit(most).toList();
     }
 
     /** The name of a member, empty if it is not known (any more). */
@@ -61,37 +70,56 @@ public final class MessageStories {
 
     /** What holds the message: the queue, or, once retention has passed it, a group that still needs it; null if nothing does. */
     public @Nullable QueueEntry entry(long offset) {
+        QueueEntry found = entryInMemory(offset);
+        if (found != null || offset >= queue.start()) {
+            return found;
+        }
+        return applied.groups.dormant().matching(group -> group.outstanding() + group.deadLetters() > 0).stream()
+                .limit(MAX_DORMANT_SEARCHED)
+                .map(group -> keptBy(applied.groups.read(group), offset))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable QueueEntry entryInMemory(long offset) {
         QueueEntry queued = queue.floor(offset);
         if (queued != null || offset >= queue.end()) {
             return queued;
         }
-        for (ConsumerGroup group : applied.groups.held()) {
-            if (!DeadLetterNames.isReader(group.name())) {
-                Kept kept = group.kept(offset);
-                if (kept != null && kept.end() > offset) {
-                    return DeadLetterIndex.entry(kept.first(), kept.count(), kept.at());
-                }
-                DeadLetter letter = DeadLetterLayout.letterOf(state, group.number(), offset);
-                if (letter != null) {
-                    return DeadLetterIndex.entry(offset, 1, letter.at());
-                }
-            }
+        return applied.groups.held().stream()
+                .map(group -> keptBy(group, offset))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable QueueEntry keptBy(ConsumerGroup group, long offset) {
+        if (DeadLetterNames.isReader(group.name())) {
+            return null;
         }
-        return null;
+        Kept kept = group.kept(offset);
+        if (kept != null && kept.end() > offset) {
+            return DeadLetterIndex.entry(kept.first(), kept.count(), kept.at());
+        }
+        DeadLetter letter = DeadLetterLayout.letterOf(state, group.number(), offset);
+        return letter == null ? null : DeadLetterIndex.entry(offset, 1, letter.at());
     }
 
     /** What holds the message that took a dedupe key; null if nothing does, or that is no longer known. */
     public @Nullable QueueEntry entryOf(KeyedMessage message) {
         long id = message.heldId();
         if (id == 0) {
-            return entry(message.offset());
+            return entryInMemory(message.offset());
         }
         Decided decided = decided(id);
         TimerEnd fired = timerEnd(id);
         if (decided != null && decided.offset() >= 0) {
-            return entry(decided.offset());
+            return entryInMemory(decided.offset());
         }
-        return fired != null && fired.offset() >= 0 ? entry(fired.offset() + id - fired.firstId()) : heldEntry(id);
+        return fired != null && fired.offset() >= 0
+                ? entryInMemory(fired.offset() + id - fired.firstId())
+                : heldEntry(id);
     }
 
     /** The held message of that id, or null if it is not held (any more). */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class OwedMessages {
     private final PartitionState state;
     private final MessagePlaces places;
+    private final List<ConsumerGroup> groups;
 
     /** One message; the entry that holds it is null if the state lacks its location */
     public record Owed(long offset, @Nullable QueueEntry entry, List<String> groups) {}
@@ -25,12 +26,17 @@ public final class OwedMessages {
     public OwedMessages(PartitionState state, MessagePlaces places) {
         this.state = state;
         this.places = places;
+        groups = new ArrayList<>(state.groups.held());
+        state.groups
+                .dormant()
+                .matching(group -> group.outstanding() > 0)
+                .forEach(group -> groups.add(state.groups.read(group)));
     }
 
     /** The first one from an offset on; null if there is none. */
     public @Nullable Owed next(long from) {
         TreeMap<Long, List<ConsumerGroup>> byFirst = new TreeMap<>();
-        for (ConsumerGroup group : state.groups.held()) {
+        for (ConsumerGroup group : groups) {
             if (from < state.head.logStart() && !DeadLetterNames.isReader(group.name())) {
                 for (Run run : group.outstanding().within(from, state.head.logStart(), 1)) {
                     byFirst.computeIfAbsent(run.first(), first -> new ArrayList<>())

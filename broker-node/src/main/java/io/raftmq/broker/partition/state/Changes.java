@@ -27,4 +27,10 @@ public interface Changes
 
     /** Queue entries below {@code logStart} are gone. */
     default void trimmed(long logStart) {}
+
+    /** The group has become dormant. */
+    default void groupEvicted(ConsumerGroup group) {}
+
+    /** The group is resident again. */
+    default void groupWoken(ConsumerGroup group) {}
 }

@@ -97,6 +97,24 @@ public final class Checkpoints {
         }
     }
 
+    /** Takes the coming minute's picture in advance. */
+    void evicted(ConsumerGroup group, long timeMs, StateWriter out) {
+        GroupPicture picture = GroupPicture.of(group, MAX_RUNS);
+        if (!picture.isEmpty()) {
+            take(group.number(), nextMinute(timeMs), picture, out);
+        }
+        last.remove(group.number());
+    }
+
+    /** Always takes a picture: a replica that restarts must find the same newest one as the others have in memory. */
+    void woken(ConsumerGroup group, long timeMs, StateWriter out) {
+        take(group.number(), nextMinute(timeMs), GroupPicture.of(group, MAX_RUNS), out);
+    }
+
+    private static long nextMinute(long timeMs) {
+        return (timeMs / MINUTE_MS + 1) * MINUTE_MS;
+    }
+
     /** The group is gone. */
     void removed(int group, StateWriter out) {
         last.remove(group);

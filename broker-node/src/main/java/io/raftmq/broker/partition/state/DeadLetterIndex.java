@@ -3,6 +3,7 @@ package io.raftmq.broker.partition.state;
 import io.raftmq.broker.partition.format.DeadLetterLayout;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
+import io.raftmq.broker.partition.model.deadletter.DeadLetterCounts;
 import io.raftmq.broker.partition.model.deadletter.StoredAt;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.store.StateReader;
@@ -69,7 +70,15 @@ public final class DeadLetterIndex implements GroupQueue {
 
     /** Shows the letters in order, from a number on, until the visitor has enough. */
     public void scan(long from, Predicate<DeadLetter> visitor) {
-        DeadLetterLayout.scan(state, group.number(), Math.max(0, from), visitor);
+        DeadLetterCounts counts = group.deadLetters();
+        long[] first = {end()};
+        DeadLetterLayout.scan(state, group.number(), Math.max(counts.lowest(), from), letter -> {
+            first[0] = Math.min(first[0], letter.number());
+            return visitor.test(letter);
+        });
+        if (from <= counts.lowest()) {
+            counts.noneBelow(first[0]);
+        }
     }
 
     /** The letter as an entry of a queue. */

@@ -1,63 +1,256 @@
 package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.broadcast.MemberOffset;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.group.DormantGroup;
 import io.raftmq.broker.partition.model.group.GroupChanges;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumer groups of a partition. Either the applied ones, or a leader's own, which begins empty over the applied
- * ones and takes a copy of a group the first time it is asked for it; from then on both are kept, the leader's running
- * ahead by what is in flight.
+ * The consumer groups of a partition: either the applied ones, which are resident or {@linkplain DormantGroups dormant}, or a leader's
+ * view. The view copies an applied group when it is first asked for it, and the copy runs ahead by what is in flight.
  */
 public final class Groups {
-    private final @Nullable Groups applied;
-    private final Map<Integer, ConsumerGroup> byNumber = new TreeMap<>();
-    private final Map<String, ConsumerGroup> byName = new HashMap<>();
-    private final Set<Integer> deleted = new HashSet<>();
-    final SpillRows spillRows;
-    private int size;
+    private static final class Slot {
+        final ConsumerGroup group;
+        /** The last entry that may have changed a copy. */
+        long ordinal;
 
-    /** The applied groups, none yet. */
-    Groups(StateOverlay state) {
+        long usedMs;
+
+        Slot(ConsumerGroup group) {
+            this.group = group;
+        }
+    }
+
+    private final @Nullable Groups applied;
+    private final DormantGroups dormant;
+    private final PartitionHead appliedHead;
+    private final Map<Integer, Slot> byNumber = new TreeMap<>();
+    private final Map<String, Slot> byName = new HashMap<>();
+    /** The entry with which the view deleted each group. */
+    private final Map<Integer, Long> deleted = new LinkedHashMap<>();
+
+    final SpillRows spillRows;
+    private @Nullable DormancyReplay replay;
+    private int size;
+    private long ordinal = -1;
+    private long appliedOrdinal = -1;
+
+    /** The applied groups, none of them resident yet. */
+    Groups(StateOverlay state, DormantGroups dormant, PartitionHead head) {
         spillRows = new SpillRows(state);
         applied = null;
+        this.dormant = dormant;
+        appliedHead = head;
+        size = dormant.size();
     }
 
     /** A leader's own. */
     Groups(Groups applied, StateOverlay state) {
         spillRows = new SpillRows(state);
         this.applied = applied;
+        dormant = applied.dormant;
+        appliedHead = applied.appliedHead;
         size = applied.size;
     }
 
+    /** Dormant groups included. */
     public int size() {
         return size;
     }
 
-    /** The group of that name, for reading and for change; {@code logStart} is where a copy's messages begin. */
-    public @Nullable ConsumerGroup find(String name, long logStart) {
-        ConsumerGroup own = byName.get(name);
-        if (own != null || applied == null) {
-            return own;
-        }
-        return copied(applied.byName.get(name), logStart);
+    /** As applied, also in a view. */
+    public DormantGroups dormant() {
+        return dormant;
     }
 
-    public @Nullable ConsumerGroup find(int number, long logStart) {
-        ConsumerGroup own = byNumber.get(number);
-        if (own != null || applied == null) {
-            return own;
+    /** The group of that name; {@code logStart} is where a copy's messages begin. A dormant group stays dormant. */
+    public @Nullable ConsumerGroup find(String name, long logStart) {
+        Slot own = byName.get(name);
+        if (own != null) {
+            return touched(own);
         }
-        return copied(applied.byNumber.get(number), logStart);
+        if (applied != null) {
+            return copied(applied.find(name, logStart), logStart);
+        }
+        DormantGroup summary = dormant.find(name);
+        return summary == null ? null : read(summary);
+    }
+
+    /** The same by number. During replay this makes a dormant group resident, so that it can be changed. */
+    public @Nullable ConsumerGroup find(int number, long logStart) {
+        Slot own = byNumber.get(number);
+        if (own != null) {
+            return touched(own);
+        }
+        if (applied != null) {
+            return copied(applied.find(number, logStart), logStart);
+        }
+        DormantGroup summary = dormant.find(number);
+        if (summary != null && replay != null) {
+            replay.wake(summary);
+            return resident(number);
+        }
+        return summary == null ? null : read(summary);
+    }
+
+    /** As {@link #find(String, long)}, for a client's request. */
+    public @Nullable ConsumerGroup use(String name, long logStart, long timeMs) {
+        ConsumerGroup group = find(name, logStart);
+        Slot own = byName.get(name);
+        if (own != null) {
+            own.usedMs = timeMs;
+        }
+        return group;
+    }
+
+    /** The time of the last {@link #use}, or 0. */
+    public long usedMs(ConsumerGroup group) {
+        Slot own = byName.get(group.name());
+        return own == null ? 0 : own.usedMs;
+    }
+
+    /** -1 if there is no such group. Neither loads nor copies it. */
+    public long subscriptionVersion(String name) {
+        Slot slot = byName.get(name);
+        if (slot == null && applied != null) {
+            slot = applied.byName.get(name);
+        }
+        if (slot != null) {
+            return deleted.containsKey(slot.group.number()) ? -1 : slot.group.subscriptionVersion();
+        }
+        DormantGroup summary = dormant.find(name);
+        return summary == null || deleted.containsKey(summary.number()) ? -1 : summary.subscriptionVersion();
+    }
+
+    /** A dormant group as it would be if it had stayed resident. Only for reading. */
+    public ConsumerGroup read(DormantGroup summary) {
+        ConsumerGroup group = dormant.load(summary).group();
+        group.spilled().attach(applied == null ? spillRows : applied.spillRows);
+        if (group.cursor() != ConsumerGroup.NOT_STARTED && !DeadLetterNames.isReader(group.name())) {
+            // Its outstanding messages were kept before the eviction, so a trim moves only the cursor.
+            group.restore(group.subscriptionVersion(), Math.max(group.cursor(), appliedHead.logStart()));
+        }
+        CommittedOffset committed = summary.committed();
+        if (committed != null) {
+            group.restore(committed, group.committedMs());
+        }
+        return group;
+    }
+
+    /** The groups held here: the resident ones, or those a leader has copied. */
+    public Collection<ConsumerGroup> held() {
+        return byNumber.values().stream().map(slot -> slot.group).toList();
+    }
+
+    /** All that are in memory, for reading: the leader's own copies where it has any, else the resident ones. */
+    public List<ConsumerGroup> all() {
+        List<ConsumerGroup> all = new ArrayList<>(byNumber.size());
+        byNumber.values().forEach(slot -> all.add(slot.group));
+        if (applied != null) {
+            applied.byNumber.forEach((number, slot) -> {
+                if (!hides(number)) {
+                    all.add(slot.group);
+                }
+            });
+        }
+        return all;
+    }
+
+    /** The names of all applied groups, sorted. */
+    public List<String> names() {
+        return names("");
+    }
+
+    /** Those with a prefix. */
+    public List<String> names(String prefix) {
+        Set<String> names = new TreeSet<>();
+        all().stream()
+                .map(ConsumerGroup::name)
+                .filter(name -> name.startsWith(prefix))
+                .forEach(names::add);
+        dormant.scan(prefix, group -> {
+            boolean matches = group.name().startsWith(prefix);
+            if (matches) {
+                names.add(group.name());
+            }
+            return matches;
+        });
+        return new ArrayList<>(names);
+    }
+
+    /** Those that read the dead letters of a group, for change. */
+    List<ConsumerGroup> readersOf(String queue, long logStart) {
+        return names(DeadLetterNames.readersPrefix(queue)).stream()
+                .map(name -> find(name, logStart))
+                .filter(Objects::nonNull)
+                .map(ConsumerGroup::number)
+                .sorted()
+                .map(number -> Objects.requireNonNull(find(number, logStart)))
+                .toList();
+    }
+
+    /** Empty unless the group is dormant. */
+    SortedMap<String, MemberOffset> dormantMembers(int number) {
+        DormantGroup summary = byNumber.containsKey(number) ? null : dormant.find(number);
+        return summary == null || summary.members() == 0
+                ? Collections.emptySortedMap()
+                : dormant.load(summary).members();
+    }
+
+    boolean isView() {
+        return applied != null;
+    }
+
+    /** Whether the view has copied or deleted the group. */
+    boolean hides(int number) {
+        return byNumber.containsKey(number) || deleted.containsKey(number);
+    }
+
+    @Nullable
+    ConsumerGroup resident(int number) {
+        Slot own = byNumber.get(number);
+        return own == null ? null : own.group;
+    }
+
+    /** Set while a record is replayed. */
+    void wakeWith(@Nullable DormancyReplay current) {
+        replay = current;
+    }
+
+    void entry(long entryOrdinal) {
+        ordinal = entryOrdinal;
+    }
+
+    void applied(long entryOrdinal) {
+        appliedOrdinal = entryOrdinal;
+        if (!deleted.isEmpty()) {
+            deleted.values().removeIf(entry -> entry <= entryOrdinal);
+        }
+    }
+
+    /** Drops the view's copies of dormant groups, except those that an entry in flight may have changed. */
+    void dropCopies() {
+        for (Slot slot : List.copyOf(byNumber.values())) {
+            if (applied != null && slot.ordinal <= appliedOrdinal && applied.resident(slot.group.number()) == null) {
+                unload(slot.group);
+            }
+        }
     }
 
     void add(ConsumerGroup group) {
@@ -66,55 +259,33 @@ public final class Groups {
     }
 
     void remove(ConsumerGroup group) {
-        byNumber.remove(group.number());
-        byName.remove(group.name());
+        unload(group);
         size--;
         if (applied != null) {
-            deleted.removeIf(number -> !applied.byNumber.containsKey(number));
-            deleted.add(group.number());
+            deleted.put(group.number(), ordinal);
         }
     }
 
-    /** The groups held here: all applied ones, or those a leader has copied. */
-    public Collection<ConsumerGroup> held() {
-        return byNumber.values();
+    void put(ConsumerGroup group) {
+        group.spilled().attach(spillRows);
+        Slot slot = new Slot(group);
+        slot.ordinal = ordinal;
+        byNumber.put(group.number(), slot);
+        byName.put(group.name(), slot);
     }
 
-    /** All of them, for reading: the leader's own copies where it has any, else the applied ones. */
-    public List<ConsumerGroup> all() {
-        List<ConsumerGroup> all = new ArrayList<>(byNumber.values());
-        if (applied != null) {
-            for (ConsumerGroup group : applied.byNumber.values()) {
-                if (!byNumber.containsKey(group.number()) && !deleted.contains(group.number())) {
-                    all.add(group);
-                }
-            }
-        }
-        return all;
+    void unload(ConsumerGroup group) {
+        byNumber.remove(group.number());
+        byName.remove(group.name());
     }
 
-    /** Those that read the dead letters of a group, for change. */
-    List<ConsumerGroup> readersOf(String queue, long logStart) {
-        List<ConsumerGroup> readers = new ArrayList<>();
-        for (ConsumerGroup group : all()) {
-            if (queue.equals(DeadLetterNames.queueOf(group.name()))) {
-                ConsumerGroup reader = find(group.name(), logStart);
-                if (reader != null) {
-                    readers.add(reader);
-                }
-            }
-        }
-        return readers;
-    }
-
-    public List<String> names() {
-        List<String> names = new ArrayList<>(byName.keySet());
-        names.sort(null);
-        return names;
+    private ConsumerGroup touched(Slot slot) {
+        slot.ordinal = ordinal;
+        return slot.group;
     }
 
     private @Nullable ConsumerGroup copied(@Nullable ConsumerGroup original, long logStart) {
-        if (original == null || deleted.contains(original.number())) {
+        if (original == null || deleted.containsKey(original.number())) {
             return null;
         }
         ConsumerGroup copy = original.copy();
@@ -123,11 +294,5 @@ public final class Groups {
             copy.clipTo(logStart, GroupChanges.NONE);
         }
         return copy;
-    }
-
-    private void put(ConsumerGroup group) {
-        group.spilled().attach(spillRows);
-        byNumber.put(group.number(), group);
-        byName.put(group.name(), group);
     }
 }

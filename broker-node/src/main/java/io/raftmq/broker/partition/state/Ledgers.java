@@ -12,33 +12,45 @@ import io.raftmq.store.StateWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The ledgers of a partition's groups. There are none below feature level 4, and none in a leader's view, since no delivery depends on them. */
 public final class Ledgers {
     private final Map<Integer, Ledger> byGroup = new HashMap<>();
-    private final Set<Integer> changed = new TreeSet<>();
+    /** A null value is a deletion. */
+    private final Map<Integer, @Nullable Ledger> changed = new TreeMap<>();
 
     void load(StateReader from) {
         byGroup.putAll(LedgerLayout.load(from));
     }
 
-    /** For reading only. */
+    /** For reading only. Null for a dormant group: see {@link DormantLedgers}. */
     public @Nullable Ledger of(ConsumerGroup group) {
         return byGroup.get(group.number());
     }
 
     /** The group's ledger, created if need be. It is stored with the current entry. */
     Ledger edit(ConsumerGroup group) {
-        changed.add(group.number());
-        return byGroup.computeIfAbsent(group.number(), absent -> new Ledger());
+        Ledger ledger = byGroup.computeIfAbsent(group.number(), absent -> new Ledger());
+        changed.put(group.number(), ledger);
+        return ledger;
+    }
+
+    void put(ConsumerGroup group, Ledger ledger) {
+        byGroup.put(group.number(), ledger);
+        changed.put(group.number(), ledger);
+    }
+
+    /** Removes a ledger from memory only. */
+    @Nullable
+    Ledger unload(ConsumerGroup group) {
+        return byGroup.remove(group.number());
     }
 
     void remove(ConsumerGroup group) {
         if (byGroup.remove(group.number()) != null) {
-            changed.add(group.number());
+            changed.put(group.number(), null);
         }
     }
 
@@ -92,8 +104,8 @@ public final class Ledgers {
 
     /** Writes each changed ledger once, at the end of an entry. */
     void flush(StateWriter out) {
-        for (int group : changed) {
-            Ledger ledger = byGroup.get(group);
+        for (int group : changed.keySet()) {
+            Ledger ledger = changed.get(group);
             if (ledger == null) {
                 LedgerLayout.remove(out, group);
             } else {

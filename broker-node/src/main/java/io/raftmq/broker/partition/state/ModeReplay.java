@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.format.ModeRecord.ForgetMembers;
 import io.raftmq.broker.partition.format.ModeRecord.PutGroup;
 import io.raftmq.broker.partition.format.ModeRecord.PutMember;
 import io.raftmq.broker.partition.format.ModeRecord.ResetMembers;
+import io.raftmq.broker.partition.model.broadcast.MemberOffsets;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.story.Beginning;
@@ -21,14 +22,20 @@ final class ModeReplay {
         } else if (record instanceof PutGroup r) {
             put(r, state, at, changes);
         } else if (record instanceof PutMember r) {
-            state.members.put(r.group(), r.member(), r.offset(), changes);
+            members(r.group(), state).put(r.group(), r.member(), r.offset(), changes);
         } else if (record instanceof ResetMembers r) {
-            state.members.reset(r.group(), r.offset(), changes);
+            members(r.group(), state).reset(r.group(), r.offset(), changes);
         } else if (record instanceof ForgetMembers r) {
-            r.members().forEach(member -> state.members.remove(r.group(), member, changes));
+            r.members().forEach(member -> members(r.group(), state).remove(r.group(), member, changes));
         } else {
             throw PartitionState.noReplayFor(record);
         }
+    }
+
+    /** Members can be changed only while their group is in memory. */
+    private static MemberOffsets members(int group, PartitionState state) {
+        state.groups.find(group, state.head.logStart());
+        return state.members;
     }
 
     private static void put(PutGroup record, PartitionState state, At at, Changes changes) {

@@ -15,6 +15,7 @@ public final class PartitionHead {
     private static final int PACKS_KEYS = 1;
     private static final int HAS_PAUSES = 2;
     private static final int KEEPS_LEDGERS = 4;
+    private static final int SEALED = 8;
 
     private long endOffset;
     private long logStart;
@@ -31,6 +32,7 @@ public final class PartitionHead {
     private long events;
     private boolean packsKeys;
     private boolean keepsLedgers;
+    private boolean sealed;
     private Pauses pauses = Pauses.NONE;
     private final HeldTotals held;
 
@@ -59,7 +61,8 @@ public final class PartitionHead {
         firstIndex = from.varint();
         held = new HeldTotals(from.varint(), from.varint(), from.varint(), from.varint(), from.varint());
         events = from.varint();
-        int flags = from.left() > 0 ? from.varint(1, PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS) : 0;
+        int flags = from.left() > 0 ? from.varint(1, PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS | SEALED) : 0;
+        sealed = (flags & SEALED) != 0;
         keepsLedgers = (flags & KEEPS_LEDGERS) != 0;
         packsKeys = (flags & PACKS_KEYS) != 0;
         if ((flags & HAS_PAUSES) != 0) {
@@ -93,7 +96,7 @@ public final class PartitionHead {
                 .varint(held.bodyBytes())
                 .varint(held.movedBelow())
                 .varint(events);
-        int flags = (packsKeys ? PACKS_KEYS : 0) | (keepsLedgers ? KEEPS_LEDGERS : 0);
+        int flags = (packsKeys ? PACKS_KEYS : 0) | (keepsLedgers ? KEEPS_LEDGERS : 0) | (sealed ? SEALED : 0);
         if (!pauses.periods().isEmpty()) {
             return RestoreCodec.write(pauses, to.varint(HAS_PAUSES | flags)).toArray();
         }
@@ -177,6 +180,15 @@ public final class PartitionHead {
 
     void keepLedgers() {
         keepsLedgers = true;
+    }
+
+    /** Whether sends are refused for good. */
+    public boolean isSealed() {
+        return sealed;
+    }
+
+    void seal() {
+        sealed = true;
     }
 
     public Pauses pauses() {

@@ -153,6 +153,7 @@ public final class PartitionState {
     /** Of a leader's view: what is applied to it from now on belongs to that entry. */
     public void entry(long ordinal) {
         overlay.entry(ordinal);
+        groups.entry(ordinal);
         if (producers instanceof Producers.Proposed ahead) {
             ahead.entry(ordinal);
         }
@@ -166,6 +167,7 @@ public final class PartitionState {
     /** Of a leader's view: the entry is applied, so what it did is found in the applied state. */
     public void applied(long ordinal) {
         overlay.applied(ordinal);
+        groups.applied(ordinal);
         if (producers instanceof Producers.Proposed ahead) {
             ahead.applied(ordinal);
         }
@@ -174,6 +176,12 @@ public final class PartitionState {
         }
         claims.entryApplied(ordinal);
         keyed.entryApplied(ordinal);
+    }
+
+    /** Of a leader's view: frees its copies of dormant groups. Not during a decision, which may hold one. */
+    public void dropGroupCopies() {
+        groups.dropCopies();
+        members.retainCopies(groups::hides);
     }
 
     /** The lease id that the next Lease record in {@code term} gives. */
@@ -191,6 +199,21 @@ public final class PartitionState {
     }
 
     public void apply(PartitionRecord record, At at, Changes changes) {
+        if (groups.isView() || groups.dormant().size() == 0) {
+            countAndChange(record, at, changes);
+            return;
+        }
+        DormancyReplay dormancy = new DormancyReplay(this, changes);
+        dormancy.before(record, at.timeMs());
+        groups.wakeWith(dormancy);
+        try {
+            countAndChange(record, at, changes);
+        } finally {
+            groups.wakeWith(null);
+        }
+    }
+
+    private void countAndChange(PartitionRecord record, At at, Changes changes) {
         if (changes != Changes.NONE && (head.keepsLedgers() || record instanceof LedgerRecord.StartLedgers)) {
             new LedgerReplay(this).apply(record, at.timeMs(), () -> change(record, at, changes));
         } else {
@@ -237,6 +260,12 @@ public final class PartitionState {
             head.packKeys();
         } else if (record instanceof DeleteGroup r) {
             delete(r, changes);
+        } else if (record instanceof PartitionRecord.Seal) {
+            head.seal();
+        } else if (record instanceof PartitionRecord.EvictGroup r) {
+            if (!groups.isView()) {
+                new DormancyReplay(this, changes).evict(r.group());
+            }
         } else if (record instanceof Trim r) {
             trim(r, changes);
         } else if (record instanceof PartitionRecord.ForgetAllProducers) {

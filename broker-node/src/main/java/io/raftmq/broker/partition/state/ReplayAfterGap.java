@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -83,11 +84,13 @@ public final class ReplayAfterGap {
         this.keys = keys;
         this.state = state;
         certainEnd = state.head.endOffset();
-        state.groups.held().forEach(group -> groups.put(group.number(), group.number()));
-        state.groups
-                .held()
-                .forEach(group ->
-                        certainLetters.put(group.number(), group.deadLetters().next()));
+        state.groups.held().forEach(this::knownBeforeGap);
+        state.groups.dormant().forEach(group -> knownBeforeGap(state.groups.read(group)));
+    }
+
+    private void knownBeforeGap(ConsumerGroup group) {
+        groups.put(group.number(), group.number());
+        certainLetters.put(group.number(), group.deadLetters().next());
     }
 
     /** Notes the dedupe keys of an applied record, whose effects the stored state does not show yet. */
@@ -118,6 +121,7 @@ public final class ReplayAfterGap {
         if (known == null) {
             state.apply(new PartitionRecord.OpenGroup(LOST_GROUPS), at, changes);
         }
+        Optional.ofNullable(state.groups.dormant().find(number)).ifPresent(new DormancyReplay(state, changes)::wake);
         Objects.requireNonNull(state.groups.find(number, state.head.logStart()))
                 .commit(CommittedOffset.NOTHING, at.timeMs(), changes);
     }

@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
+import org.jspecify.annotations.Nullable;
 
 /** What each {@link RestoreRecord} does to a partition's state. */
 final class RestoreReplay {
@@ -42,11 +43,22 @@ final class RestoreReplay {
 
     private static void rewind(RestoreRecord.RewindClassic record, PartitionState state, Changes changes) {
         for (ConsumerGroup group : state.groups.held()) {
-            CommittedOffset committed = group.committed();
-            long offset = Math.max(state.head.logStart(), record.offsets().getOrDefault(group.name(), 0L));
-            if (committed != null && committed.epoch() == ClassicQueue.EPOCH && committed.offset() > offset) {
-                group.commit(committed.resetTo(offset), group.committedMs(), changes);
+            CommittedOffset rewound = rewound(record, group.name(), group.committed(), state);
+            if (rewound != null) {
+                group.commit(rewound, group.committedMs(), changes);
             }
         }
+    }
+
+    /** Null if the record does not move the group. */
+    static @Nullable CommittedOffset rewound(
+            RestoreRecord.RewindClassic record,
+            String group,
+            @Nullable CommittedOffset committed,
+            PartitionState state) {
+        long offset = Math.max(state.head.logStart(), record.offsets().getOrDefault(group, 0L));
+        return committed != null && committed.epoch() == ClassicQueue.EPOCH && committed.offset() > offset
+                ? committed.resetTo(offset)
+                : null;
     }
 }

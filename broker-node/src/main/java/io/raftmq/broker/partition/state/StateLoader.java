@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.format.DeadLetterLayout;
+import io.raftmq.broker.partition.format.LedgerLayout;
 import io.raftmq.broker.partition.format.MemberState;
 import io.raftmq.broker.partition.format.SpillLayout;
 import io.raftmq.broker.partition.format.StateKeys;
@@ -9,6 +10,7 @@ import io.raftmq.broker.partition.format.StoryLayout;
 import io.raftmq.broker.partition.format.TransactionValues;
 import io.raftmq.broker.partition.format.UnreadableEntryException;
 import io.raftmq.broker.partition.model.ProducerState;
+import io.raftmq.broker.partition.model.broadcast.MemberOffsets;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.story.Members;
 import io.raftmq.broker.partition.model.story.Redeliveries;
@@ -16,10 +18,12 @@ import io.raftmq.store.StateReader;
 import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
-/** Reads a partition's state into memory: everything but the queue, which stays where it is. */
+/** Reads a partition's state into memory: everything but the queue and the dormant groups. */
 public final class StateLoader {
     private final StateReader from;
 
@@ -41,23 +45,30 @@ public final class StateLoader {
     }
 
     private PartitionState loaded() {
-        byte[] head = from.get(StateKeys.head());
+        byte[] storedHead = from.get(StateKeys.head());
+        PartitionHead head = storedHead == null ? new PartitionHead() : PartitionHead.decode(storedHead);
         Members members = new Members();
         Redeliveries redeliveries = new Redeliveries();
         StoryLayout.load(from, members, redeliveries);
         StateOverlay overlay = new StateOverlay(from);
+        DormantGroups dormant = new DormantGroups(from, overlay);
+        StateReader resident = GroupRows.without(dormant.open(), from);
+        Groups groups = new Groups(overlay, dormant, head);
+        groups(resident).values().forEach(groups::add);
+        MemberOffsets offsets = MemberState.load(resident);
+        offsets.attach(groups::dormantMembers);
         PartitionState state = new PartitionState(
-                head == null ? new PartitionHead() : PartitionHead.decode(head),
+                head,
                 producers(),
-                groups(overlay),
-                MemberState.load(from),
+                groups,
+                offsets,
                 overlay,
                 TransactionValues.load(from),
                 Claims.load(from),
                 KeyedMessages.load(from),
                 members,
                 redeliveries);
-        state.ledgers.load(from);
+        state.ledgers.load(resident);
         state.generations.load();
         return state;
     }
@@ -74,10 +85,19 @@ public final class StateLoader {
         return producers;
     }
 
-    private Groups groups(StateOverlay overlay) {
-        Groups groups = new Groups(overlay);
+    /** Reads one dormant group. */
+    DormantGroups.Loaded group(int number) {
+        StateReader rows = GroupRows.of(number, from);
+        return read(() -> new DormantGroups.Loaded(
+                owner(groups(rows), number),
+                MemberState.load(rows).of(number),
+                LedgerLayout.load(rows).get(number)));
+    }
+
+    private static Map<Integer, ConsumerGroup> groups(StateReader from) {
+        Map<Integer, ConsumerGroup> groups = new HashMap<>();
         from.scan(StateKeys.group(0), StateKeys.groupEnd(), (key, value) -> {
-            groups.add(StateValues.group(StateKeys.groupOf(key), value));
+            groups.put(StateKeys.groupOf(key), StateValues.group(StateKeys.groupOf(key), value));
             return true;
         });
         from.scan(StateKeys.committed(0), StateKeys.committedEnd(), (key, value) -> {
@@ -97,12 +117,12 @@ public final class StateLoader {
         return groups;
     }
 
-    private static ConsumerGroup owner(Groups groups, byte[] key) {
+    private static ConsumerGroup owner(Map<Integer, ConsumerGroup> groups, byte[] key) {
         return owner(groups, StateKeys.groupOf(key));
     }
 
-    private static ConsumerGroup owner(Groups groups, int number) {
-        ConsumerGroup group = groups.find(number, 0);
+    private static ConsumerGroup owner(Map<Integer, ConsumerGroup> groups, int number) {
+        ConsumerGroup group = groups.get(number);
         if (group == null) {
             throw new UnreadableEntryException("the state holds data of group " + number + ", but not the group");
         }

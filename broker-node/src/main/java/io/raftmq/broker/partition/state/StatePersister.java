@@ -257,4 +257,16 @@ public final class StatePersister implements Changes {
         out.delete(StateKeys.priorityCursors(group.number()));
         buffered.deleteRange(StateKeys.run(group.number(), 0), StateKeys.run(group.number() + 1, 0));
     }
+
+    @Override
+    public void groupEvicted(ConsumerGroup group) {
+        checkpoints.evicted(group, state.head.groupTimeMs(), out);
+    }
+
+    @Override
+    public void groupWoken(ConsumerGroup group) {
+        headChanged(group);
+        committedChanged(group);
+        checkpoints.woken(group, state.head.groupTimeMs(), out);
+    }
 }

@@ -8,12 +8,15 @@ import io.raftmq.store.GroupId;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
- * Has the partitions led here forget deleted consumer groups: all of them when the groups in the metadata change, and each
+ * Has the partitions led here forget deleted consumer groups: all of them when the metadata deletes a group, and each
  * once when it begins to be led here, for its leader may have been another, or nobody, when a group was deleted. A
  * group that received carries its subscription version in the partition's state, which tells whose progress that is. One
  * that only commits offsets carries none: it is forgotten by who leads when it is deleted, else its offsets stay. Owned by
@@ -25,11 +28,21 @@ final class DeletedGroups {
     private final Map<GroupId, Set<String>> refused = new ConcurrentHashMap<>();
 
     private PersistentMap<String, ConsumerGroup> seen = PersistentMap.empty();
+    private long seenFloor;
 
     /** Looks at the partitions for which something changed since the last call. */
     void attend(Collection<PartitionRuntime> partitions, MetadataImage image) {
-        boolean changed = image.groups() != seen;
-        Set<String> gone = changed ? gone(image) : Set.of();
+        List<String> differing = seen.keysDifferingIn(image.groups());
+        Set<String> gone = differing.stream()
+                .filter(name -> !image.groups().containsKey(name))
+                .collect(Collectors.toSet());
+        // The floor rises for a group that was created and deleted since the last call.
+        boolean changed = !gone.isEmpty()
+                || image.cluster().subscriptionFloor() != seenFloor
+                || differing.stream()
+                        .anyMatch(name -> image.isOfDeletedGroup(
+                                name, Objects.requireNonNull(seen.get(name)).firstVersion()));
+        seenFloor = image.cluster().subscriptionFloor();
         seen = image.groups();
         Set<GroupId> led = new HashSet<>();
         for (PartitionRuntime partition : partitions) {
@@ -56,11 +69,5 @@ final class DeletedGroups {
         Set<String> both = new HashSet<>(some);
         both.addAll(others);
         return both;
-    }
-
-    private Set<String> gone(MetadataImage image) {
-        Set<String> gone = new HashSet<>();
-        seen.keySet().stream().filter(name -> !image.groups().containsKey(name)).forEach(gone::add);
-        return gone;
     }
 }

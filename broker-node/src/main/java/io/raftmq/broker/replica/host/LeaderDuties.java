@@ -30,6 +30,7 @@ final class LeaderDuties {
     private final PeerSpace peers;
     private final MembershipMover mover;
     private final DeletedGroups deletedGroups = new DeletedGroups();
+    private final SubscribedGroups subscribed = new SubscribedGroups();
 
     private final LongSupplier monotonicNanos;
     private final LeadAttempts attempts = new LeadAttempts();
@@ -131,7 +132,7 @@ final class LeaderDuties {
                 runtime.applyRetention(
                         retentions.of(topic),
                         Subscribers.of(image, runtime.id().topicUid()),
-                        () -> Audience.firstVersions(image.groups().values(), topic.name()));
+                        () -> Audience.firstVersions(subscribed.to(topic.name(), image), topic.name()));
             }
         }
     }

@@ -28,17 +28,20 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.RaftGroup;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +73,8 @@ public final class LeaderContext {
     private final long leadsSinceNanos;
     private final PartitionCounters counted;
     private boolean expiringKeys;
+    /** For dormant groups that were deleted under another leader; null if there are none to check. */
+    private @Nullable MetadataImage lastImage;
 
     LeaderContext(
             RaftGroup group,
@@ -166,7 +171,12 @@ public final class LeaderContext {
     void applyRetention(Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
         trim(retention, subscribes, subscribers);
         leader().decideForgetProducers(nowMs());
-        if (services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS) {
+        boolean heardOfAll = services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS;
+        List<String> dormant = leader().decideDormancy(heardOfAll, nowMs());
+        if (lastImage != null) {
+            forget(dormant, lastImage, Set.of(), () -> {});
+        }
+        if (heardOfAll) {
             leader().decideForgetMembers(nowMs());
             leader().decideForgetGroups(nowMs());
         }
@@ -222,7 +232,14 @@ public final class LeaderContext {
      * which the image could tell: queue-bound groups only commit offsets.
      */
     public void forgetDeletedGroups(MetadataImage image, Set<String> gone, Runnable refused) {
-        for (String name : machine.groups().names()) {
+        Set<String> names = new TreeSet<>(machine.groups().residentNames());
+        gone.stream().filter(machine.groups()::contains).forEach(names::add);
+        lastImage = machine.groups().dormant() > 0 ? image : null;
+        forget(names, image, gone, refused);
+    }
+
+    private void forget(Collection<String> names, MetadataImage image, Set<String> gone, Runnable refused) {
+        for (String name : names) {
             if (isGone(name, image, gone)) {
                 Decision<Boolean> decision = deleteGroup(name);
                 if (decision instanceof Decision.Await<Boolean> later && !later.answer()) {
@@ -275,8 +292,8 @@ public final class LeaderContext {
     }
 
     private void forgetAgain(Outcome outcome, String name, MetadataImage image, Set<String> gone, Runnable refused) {
-        if (outcome == Outcome.APPLIED && machine.groups().names().contains(name)) {
-            forgetDeletedGroups(image, gone, refused);
+        if (outcome == Outcome.APPLIED && machine.groups().contains(name)) {
+            forget(List.of(name), image, gone, refused);
         }
     }
 
@@ -287,7 +304,7 @@ public final class LeaderContext {
         long version = leader().subscriptionVersion(name);
         return image.isOfDeletedGroup(group, version)
                 || (version == 0 && gone.contains(group))
-                || (queue != null && (!machine.groups().names().contains(queue) || isGone(queue, image, gone)));
+                || (queue != null && (!machine.groups().contains(queue) || isGone(queue, image, gone)));
     }
 
     /**

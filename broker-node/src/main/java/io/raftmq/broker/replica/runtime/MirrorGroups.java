@@ -22,8 +22,8 @@ public final class MirrorGroups {
 
     /** The group of the checkpoints is named after the cluster's id, which a recovery or a restore changes. */
     public static @Nullable CommittedOffset newestCheckpoint(PartitionMachine machine) {
-        return machine.groups().names().stream()
-                .filter(name -> name.startsWith(PREFIX) && !name.equals(UNMOVED))
+        return machine.groups().names(PREFIX).stream()
+                .filter(name -> !name.equals(UNMOVED))
                 .map(machine.groups()::committed)
                 .filter(Objects::nonNull)
                 .max(Comparator.comparingLong(CommittedOffset::offset))

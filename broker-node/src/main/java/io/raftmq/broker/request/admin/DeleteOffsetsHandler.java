@@ -30,7 +30,7 @@ final class DeleteOffsetsHandler implements ApiHandler<DeleteOffsetsRequest> {
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submitAfterReadBarrier(call, leader -> {
-                boolean deleted = !leader.machine().groups().lags().containsKey(group);
+                boolean deleted = !leader.machine().groups().hasStarted(group);
                 if (!deleted) {
                     leader.forgetDeletedGroups(image, Set.of(group), () -> {}); // the client asks again
                 }

@@ -59,11 +59,12 @@ final class ListDeadLettersHandler implements ApiHandler<ListDeadLettersRequest>
             long bytes = 0;
             shown = 0;
             for (DeadLetter letter : letters) {
-                bytes += letter.at().length();
+                QueueEntry entry = DeadLetterQueues.entryOf(letter);
+                bytes += shown > 0 && entry.sharesBatchWith(messages.get(shown - 1)) ? 0 : entry.length();
                 if (shown > 0 && bytes > Waits.bytes(request.getMaxBytes())) {
                     break;
                 }
-                messages.add(DeadLetterQueues.entryOf(letter));
+                messages.add(entry);
                 shown++;
             }
         }

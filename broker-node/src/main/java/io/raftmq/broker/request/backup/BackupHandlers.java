@@ -7,7 +7,6 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.partition.StateSurvey;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
-import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.broker.replica.host.PartitionHost;
@@ -116,13 +115,12 @@ public final class BackupHandlers implements AutoCloseable {
 
     private static ClassicOffsets classicOffsets(GroupStandings groups) {
         ClassicOffsets.Builder offsets = ClassicOffsets.newBuilder();
-        for (String group : groups.names()) {
-            CommittedOffset committed = groups.committed(group);
+        groups.committed().forEach((group, committed) -> {
             // A reset or a migration stores an offset without an epoch, from which a classic group may continue.
-            if (committed != null && committed.epoch() <= ClassicQueue.EPOCH && committed.offset() >= 0) {
+            if (committed.epoch() <= ClassicQueue.EPOCH && committed.offset() >= 0) {
                 offsets.addGroupsBuilder().setGroup(group).setOffset(committed.offset());
             }
-        }
+        });
         return offsets.build();
     }
 

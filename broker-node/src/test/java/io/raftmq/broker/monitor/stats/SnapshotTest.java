@@ -42,6 +42,18 @@ class SnapshotTest {
     }
 
     @Test
+    void theLagOfAGroupThatMayBeDormantIsUnknown() {
+        group("departed", GroupMode.SHARED, false, "orders");
+        GroupStats group = build(
+                        Baseline.NONE,
+                        report(1, 0, led(0).setDormantGroups(1), led(1).addGroups(standing("departed", 3))))
+                .group("departed")
+                .orElseThrow();
+        assertThat(group.backlog().lag()).isEqualTo(3);
+        assertThat(group.complete()).isFalse();
+    }
+
+    @Test
     void aGroupThatHasNotStartedLagsFromTheEarliestOffset() {
         group("billing", GroupMode.SHARED, false, "orders");
         group("caches", GroupMode.BROADCAST, true, "orders");

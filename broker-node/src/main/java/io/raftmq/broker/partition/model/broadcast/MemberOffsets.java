@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ public final class MemberOffsets {
 
     private final @Nullable MemberOffsets applied;
     private final Map<Integer, TreeMap<String, MemberOffset>> byGroup = new HashMap<>();
+    private IntFunction<SortedMap<String, MemberOffset>> dormant = group -> Collections.emptySortedMap();
 
     /** The applied ones, none yet. */
     public MemberOffsets() {
@@ -32,6 +35,16 @@ public final class MemberOffsets {
     /** A leader's own, on top of these. */
     public MemberOffsets ahead() {
         return new MemberOffsets(this);
+    }
+
+    /** Says where the members of groups that are not in memory are read. */
+    public void attach(IntFunction<SortedMap<String, MemberOffset>> ofDormant) {
+        dormant = ofDormant;
+    }
+
+    /** Drops a leader's copies of all other groups. */
+    public void retainCopies(Predicate<Integer> groups) {
+        byGroup.keySet().removeIf(groups.negate());
     }
 
     /** The members of a group, by name. */
@@ -102,7 +115,7 @@ public final class MemberOffsets {
         if (own != null) {
             return own;
         }
-        return applied == null ? Collections.emptySortedMap() : applied.members(group);
+        return applied == null ? dormant.apply(group) : applied.members(group);
     }
 
     private TreeMap<String, MemberOffset> own(int group) {

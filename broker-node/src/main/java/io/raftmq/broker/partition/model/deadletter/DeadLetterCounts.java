@@ -4,6 +4,7 @@ package io.raftmq.broker.partition.model.deadletter;
 public final class DeadLetterCounts {
     private long next;
     private long held;
+    private long lowest;
 
     public DeadLetterCounts copy() {
         DeadLetterCounts copy = new DeadLetterCounts();
@@ -24,6 +25,15 @@ public final class DeadLetterCounts {
     /** Letters in the queue. */
     public long held() {
         return held;
+    }
+
+    /** No letter has a lower number. It lets scans skip the tombstones of those that have left, and is not stored. */
+    public long lowest() {
+        return lowest;
+    }
+
+    public void noneBelow(long number) {
+        lowest = number;
     }
 
     /** One more; answers its number. */
