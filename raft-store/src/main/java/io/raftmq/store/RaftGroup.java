@@ -146,6 +146,11 @@ public interface RaftGroup {
         return 0;
     }
 
+    /** What overload adds to this node's Raft timeouts now. A caller that times commits should add it too. */
+    default long timeoutSlackMillis() {
+        return 0;
+    }
+
     /** False if the node of {@code peer} reports that its disk is stalled or has hung recently: it is a poor choice of leader. */
     default boolean hasSteadyDisk(PeerAddress peer) {
         return true;

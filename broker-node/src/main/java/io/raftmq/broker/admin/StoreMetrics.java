@@ -67,6 +67,10 @@ final class StoreMetrics {
                 "Duration of the CommitLog write or fsync in progress",
                 () -> node.store().diskStalledMillis() / 1000.0);
         meters.gauge(
+                "timeout.slack.seconds",
+                "Time added to Raft timeouts because this node or its peers are overloaded",
+                () -> node.store().timeoutSlackMillis() / 1000.0);
+        meters.gauge(
                 "clock.offset.seconds",
                 "How far this node's clock is ahead of the median of the other nodes' clocks",
                 () -> node.store().clockOffsetMillis() / 1000.0);

@@ -235,7 +235,7 @@ final class MetadataNode implements MetadataService {
             leading.propose((image, memory) -> Formation.records(options.initialNodes(), options.settings()));
             return;
         }
-        if (leading.busyForMs() > STUCK_MS) {
+        if (leading.busyForMs() > STUCK_MS + group.timeoutSlackMillis()) {
             keeper.handOver(now);
             return;
         }

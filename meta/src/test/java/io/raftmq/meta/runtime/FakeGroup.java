@@ -155,6 +155,11 @@ final class FakeGroup implements RaftGroup {
     }
 
     @Override
+    public long timeoutSlackMillis() {
+        return raft.slackMillis;
+    }
+
+    @Override
     public Optional<Long> lag(PeerAddress peer) {
         return Optional.of(0L);
     }

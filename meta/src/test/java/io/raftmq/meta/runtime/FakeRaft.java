@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * proposals and brings them back. Everything is under one lock; each replica is told on a thread of its own.
  */
 final class FakeRaft {
+    volatile long slackMillis;
+
     /** An entry of the log, and on whose replica whose proposal it is. */
     record LogEntry(
             long index,

@@ -83,6 +83,23 @@ class MetadataServiceTest {
     }
 
     @Test
+    void anOverloadedLeaderGetsLongerToCommit() {
+        try (TestNodes cluster = TestNodes.formed(3)) {
+            cluster.raft.slackMillis = 8_000;
+            cluster.raft.hold();
+            long began = cluster.clock.get();
+            var unused = cluster.initProducer();
+            for (int i = 0; peer(1, 0).equals(cluster.raft.leader()) && i < 10_000; i++) {
+                cluster.clock.addAndGet(100);
+                LockSupport.parkNanos(5_000_000);
+            }
+            assertThat(cluster.raft.leader()).isNotEqualTo(peer(1, 0));
+            assertThat(cluster.clock.get() - began).isGreaterThan(11_000);
+            cluster.raft.release();
+        }
+    }
+
+    @Test
     void requestsThatWaitTogetherShareAnEntry() {
         try (TestNodes cluster = TestNodes.formed(1)) {
             cluster.raft.hold();

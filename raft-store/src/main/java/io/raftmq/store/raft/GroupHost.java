@@ -234,6 +234,10 @@ public final class GroupHost implements AutoCloseable {
         return resources.transport().liveness();
     }
 
+    long timeoutSlackMillis() {
+        return resources.transport().slackMillis();
+    }
+
     /** See {@link io.raftmq.store.raft.RaftStore#endsOfOldest}. */
     public Map<GroupId, Long> endsOfOldest(Map<GroupId, SpareEntries> spare, long bytes) {
         return resources.commitLog().endsOfOldest(spare, bytes);

@@ -144,6 +144,11 @@ public final class RaftStore implements AutoCloseable {
         return host.liveness().disks().own().stalledMillis();
     }
 
+    /** What overload adds to the timeouts of elections and Raft requests now; 0 in a healthy cluster. */
+    public long timeoutSlackMillis() {
+        return host.timeoutSlackMillis();
+    }
+
     /**
      * What to let go of to get {@code bytes} back: for each group that has entries in the log's oldest segments, the Raft index
      * behind the last of them. Space comes back by whole segments. Asked again before the log is cut, it says the same.

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** Tells when everything committed before a call has been delivered: JRaft says up to where, the delivery when. */
 final class ReadBarriers {
@@ -18,18 +19,20 @@ final class ReadBarriers {
     /** JRaft's own timer for this ticks each millisecond on every node, from the first barrier on; so it gets none. */
     private static final long WITHOUT_TIMER = -1;
 
-    private static final long PATIENCE_SECONDS = 2;
+    private static final long PATIENCE_MILLIS = 2_000;
 
     private final GroupId id;
     private final Node node;
     private final Leadership leadership;
     private final Delivery delivery;
+    private final LongSupplier slackMillis;
 
-    ReadBarriers(GroupId id, Node node, Leadership leadership, Delivery delivery) {
+    ReadBarriers(GroupId id, Node node, Leadership leadership, Delivery delivery, LongSupplier slackMillis) {
         this.id = id;
         this.node = node;
         this.leadership = leadership;
         this.delivery = delivery;
+        this.slackMillis = slackMillis;
     }
 
     /** See {@link RaftGroup#readBarrier}. */
@@ -63,9 +66,10 @@ final class ReadBarriers {
         } catch (IllegalStateException e) {
             barrier.completeExceptionally(new NotLeaderException(id + ": " + e.getMessage()));
         }
-        return barrier.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).handle((done, failure) -> {
+        long patience = PATIENCE_MILLIS + slackMillis.getAsLong();
+        return barrier.orTimeout(patience, TimeUnit.MILLISECONDS).handle((done, failure) -> {
             if (failure instanceof TimeoutException) {
-                throw new NotLeaderException(id + ": no quorum responded within " + PATIENCE_SECONDS + " s");
+                throw new NotLeaderException(id + ": no quorum responded within " + patience + " ms");
             } else if (failure != null) {
                 throw new CompletionException(failure);
             }

@@ -166,7 +166,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.life = new NodeLife(node, nodeOptions);
         ProposalBudget budget = new ProposalBudget(host.options().groups().unappliedBytes());
         this.proposals = new Proposals(options.id(), node, leadership, budget, host.counters());
-        this.barriers = new ReadBarriers(options.id(), node, leadership, delivery);
+        this.barriers = new ReadBarriers(options.id(), node, leadership, delivery, host.transport()::slackMillis);
         this.successors =
                 new Successors(options.id(), host, log, storage.tail(), node, nodeOptions, leadership, membership);
         this.trimmer = new Trimmer(options.id(), node, host.state(), snapshots, host.pool(), successors::neededFrom);
@@ -488,6 +488,11 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
             }
         });
         host.pool().execute(this::end);
+    }
+
+    @Override
+    public long timeoutSlackMillis() {
+        return host.transport().slackMillis();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.transport.liveness.ElectionDirector;
 import io.raftmq.store.transport.liveness.NodeLiveness;
+import io.raftmq.store.transport.liveness.Overload;
 import io.raftmq.store.transport.liveness.ReplicaElections;
 import io.raftmq.store.transport.liveness.TimeoutScale;
 import io.raftmq.store.transport.net.NodeAddress;
@@ -69,8 +70,10 @@ public final class RaftTransport implements AutoCloseable {
         this.copyPace = new CopyPace(options.copyBytesPerSecond(), System::nanoTime);
         this.lanes = new Lanes(self.port());
         this.appendEntries = new AppendEntriesHandler(lanes.entries, lanes.urgent);
-        this.elections = new ElectionDirector(self, this::isSuspect, this::keepInTouch, lanes.elections);
-        this.liveness = new NodeLiveness(self, elections.timeoutScale());
+        Overload overload = new Overload();
+        this.elections = new ElectionDirector(
+                self, this::isSuspect, this::keepInTouch, lanes.elections, overload::requestSlackNanos);
+        this.liveness = new NodeLiveness(self, elections.timeoutScale().replicas(), overload);
         this.network = new NodeNetwork(
                 options.connections(),
                 eventLoops,
@@ -169,6 +172,11 @@ public final class RaftTransport implements AutoCloseable {
             boolean goesFirst,
             Consumer<String> showLeader) {
         return elections.add(node, voters, firstLeader, goesFirst, showLeader);
+    }
+
+    /** What overload adds to the timeouts of elections and Raft requests now. */
+    public long slackMillis() {
+        return timeoutScale().slackMillis();
     }
 
     TimeoutScale timeoutScale() {

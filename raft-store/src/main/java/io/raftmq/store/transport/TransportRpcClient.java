@@ -18,6 +18,7 @@ import com.google.protobuf.Message;
 import io.raftmq.store.transport.frame.MessageType;
 import io.raftmq.store.transport.liveness.RetryScheduler;
 import io.raftmq.store.transport.liveness.TimeoutScale;
+import io.raftmq.store.transport.net.NodeAddress;
 import io.raftmq.store.transport.net.Reply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -142,7 +143,9 @@ final class TransportRpcClient implements RpcClient {
         }
         long timeout = timeoutFor(request, timeoutMillis, to.timeoutScale());
         RaftNodeOptions node = options;
-        if (node == null || !node.isCopy(whole)) {
+        if (request instanceof RequestVoteRequest) {
+            send(to, endpoint, whole, timeout, executor, timed(to, endpoint, reply));
+        } else if (node == null || !node.isCopy(whole)) {
             send(to, endpoint, whole, timeout, executor, reply);
         } else if (whole instanceof AppendEntriesRequest append) {
             send(
@@ -163,6 +166,20 @@ final class TransportRpcClient implements RpcClient {
                     () -> send(to, endpoint, whole, timeout, executor, counted),
                     to.copyPace().charge(0));
         }
+    }
+
+    /**
+     * Measures a vote request. One that times out counts too, or late responses would never be seen. But it counts without the slack,
+     * which a replica that never responds would otherwise drive to its limit.
+     */
+    private static Reply timed(RaftTransport to, Endpoint voter, Reply reply) {
+        long sent = System.nanoTime();
+        return (response, failure) -> {
+            long limit = failure == null ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(VOTE_TIMEOUT_MILLIS);
+            long elapsed = Math.min(System.nanoTime() - sent, limit);
+            to.liveness().onVoteCompleted(new NodeAddress(voter.getIp(), voter.getPort()), elapsed);
+            reply.complete(response, failure);
+        };
     }
 
     /**
@@ -235,10 +252,10 @@ final class TransportRpcClient implements RpcClient {
      */
     private static long timeoutFor(Object request, long timeoutMillis, TimeoutScale scale) {
         if (request instanceof RequestVoteRequest) {
-            return Math.min(timeoutMillis, scale.of(VOTE_TIMEOUT_MILLIS));
+            return Math.min(timeoutMillis + scale.slackMillis(), scale.ofMillis(VOTE_TIMEOUT_MILLIS));
         }
         boolean entries = request instanceof AppendEntriesRequest append && !MessageType.isHeartbeat(append);
-        return entries ? scale.of(timeoutMillis) : timeoutMillis;
+        return entries ? scale.ofMillis(timeoutMillis) : timeoutMillis;
     }
 
     /**

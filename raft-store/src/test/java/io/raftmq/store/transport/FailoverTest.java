@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 class FailoverTest {
     private static final int GROUPS = 64;
+    /** Includes the 8 s that a busy machine can add to timeouts, and is below the groups' own timers of 30 s. */
+    private static final Duration SOON = Duration.ofSeconds(23);
 
     @Test
     void newLeadersCommitSoonAfterANodeDied() throws Exception {
@@ -27,7 +29,7 @@ class FailoverTest {
             assertThat(orphans).isNotEmpty();
             long[] millis = failOver(cluster, victim, orphans, victim::cutOff);
             print("killed", millis);
-            assertThat(millis[millis.length - 1]).isLessThan(15_000);
+            assertThat(millis[millis.length - 1]).isLessThan(SOON.toMillis());
         }
     }
 
@@ -41,9 +43,9 @@ class FailoverTest {
             try {
                 long[] millis = failOver(cluster, victim, orphans, () -> victim.transport.freeze(thaw));
                 print("frozen", millis);
-                assertThat(millis[millis.length - 1]).isLessThan(15_000);
+                assertThat(millis[millis.length - 1]).isLessThan(SOON.toMillis());
                 Eventually.within(
-                        Duration.ofSeconds(15),
+                        SOON,
                         "the isolated node leads nothing",
                         () -> ledBy(victim).isEmpty());
             } finally {

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 /** Long group timers must not show: neither when a group begins, nor when it falls quiet, nor when a node comes back. */
 @Tag("cluster")
 class QuietGroupsTest {
-    /** Well below the groups' own timers of 30 s, and above what a busy machine may need. */
-    private static final Duration SOON = Duration.ofSeconds(15);
+    /** Well below the groups' own timers of 30 s, and above what a busy machine may need with 8 s of timeout slack. */
+    private static final Duration SOON = Duration.ofSeconds(23);
 
     @Test
     void aNewGroupHasALeaderAtOnce() throws Exception {
@@ -98,7 +98,7 @@ class QuietGroupsTest {
             long term = termOf(leader, group);
             leader.transport.noticePause(5_000);
             Eventually.within(
-                    Duration.ofSeconds(10),
+                    SOON,
                     "a leader of a later term",
                     () -> cluster.leader(group)
                             .map(node -> termOf(node, group) > term)

@@ -16,6 +16,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,13 +47,13 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private final Executor workers;
     private final Map<String, ReplicaElections> replicas = new ConcurrentHashMap<>();
     private final Set<String> urgentGroups = ConcurrentHashMap.newKeySet();
-    private final TimeoutScale scale = new TimeoutScale(replicas::size);
+    private final TimeoutScale scale;
     private final AtomicLong started = new AtomicLong();
     private final ScheduledThreadPoolExecutor clock;
     // On the clock's thread:
-    private final ElectionTurns turns = new ElectionTurns(scale);
+    private final ElectionTurns turns;
     /** For replicas that seem to have no quorum. They try, for that may be wrong, but take no turn from the others. */
-    private final ElectionTurns hopelessTurns = new ElectionTurns(scale);
+    private final ElectionTurns hopelessTurns;
 
     private boolean passing;
 
@@ -60,13 +61,21 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
      * @param isSuspect the judgement on peers
      * @param keepInTouch sees to it that a peer is connected to and judged
      * @param workers runs what may block on a group
+     * @param slackNanos what overload adds to the timeouts
      */
     public ElectionDirector(
-            NodeAddress self, Predicate<NodeAddress> isSuspect, Consumer<NodeAddress> keepInTouch, Executor workers) {
+            NodeAddress self,
+            Predicate<NodeAddress> isSuspect,
+            Consumer<NodeAddress> keepInTouch,
+            Executor workers,
+            LongSupplier slackNanos) {
         this.self = self;
         this.isSuspect = isSuspect;
         this.keepInTouch = keepInTouch;
         this.workers = workers;
+        this.scale = new TimeoutScale(replicas::size, slackNanos);
+        this.turns = new ElectionTurns(scale);
+        this.hopelessTurns = new ElectionTurns(scale);
         this.clock = new ScheduledThreadPoolExecutor(
                 1, new DefaultThreadFactory("raft-" + self.port() + "-elections", true));
         clock.setRemoveOnCancelPolicy(true);
@@ -174,7 +183,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     }
 
     private void sweep() {
-        after(Math.min(LONGEST_SWEEP_MILLIS, scale.of(SWEEP_MILLIS)), this::sweep);
+        after(Math.min(LONGEST_SWEEP_MILLIS, scale.forReplicas(SWEEP_MILLIS)), this::sweep);
         long now = System.nanoTime();
         List<ReplicaElections> routine = new ArrayList<>();
         for (ReplicaElections replica : replicas.values()) {
@@ -230,9 +239,13 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
                 Attempts.Plan plan = replica.planAttempt(rank);
                 Candidacy candidacy = new Candidacy(replica, plan.retryMillis());
                 // Other groups' later candidates are held back by the queue while the node is busy.
-                long delay = urgentGroups.contains(replica.group) ? scale.of(plan.delayMillis()) : plan.delayMillis();
+                long delay = urgentGroups.contains(replica.group)
+                        ? scale.forReplicas(plan.delayMillis())
+                        : plan.delayMillis();
                 boolean standsIn = rank > 0 && plan.before() == 0;
-                after(delay, () -> giveTurn(candidacy, rank + plan.before() / PATIENCE, standsIn));
+                after(
+                        standsIn ? Math.max(delay, rank * scale.slackMillis() / 2) : delay,
+                        () -> giveTurn(candidacy, rank + plan.before() / PATIENCE, standsIn));
             }
         }
     }
@@ -305,10 +318,12 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
 
         @Override
         public void turnComes(boolean needed) {
-            replica.attemptBegins(System.nanoTime(), retryMillis);
+            // A retry before the responses can have arrived only adds to the load.
+            long retry = needed ? Math.max(retryMillis, scale.slackMillis() / 2) : retryMillis;
+            replica.attemptBegins(System.nanoTime(), retry);
             if (needed) {
                 onWorker(() -> withdrawn = !replica.standForElection());
-                after(retryMillis, () -> onWorker(() -> review(replica)));
+                after(retry, () -> onWorker(() -> review(replica)));
             }
         }
     }

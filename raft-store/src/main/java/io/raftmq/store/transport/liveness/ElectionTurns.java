@@ -54,8 +54,8 @@ final class ElectionTurns {
             long elapsed = nowNanos - sinceNanos;
             return candidate.isSettled()
                     || candidate.isRefused()
-                    || elapsed >= scale.of(LONGEST_NANOS)
-                    || (elapsed >= scale.of(ANSWERED_NANOS) && !askedForVotes);
+                    || elapsed >= scale.ofNanos(LONGEST_NANOS)
+                    || (elapsed >= scale.ofNanos(ANSWERED_NANOS) && !askedForVotes);
         }
     }
 

@@ -89,7 +89,7 @@ public final class FailureDetector {
     /** How long this process was paused if it is now {@code nowNanos}, before {@link #tick} is told; 0 if it was not. */
     public synchronized long blackoutAt(long nowNanos) {
         long gap = nowNanos - lastTickNanos;
-        return gap > scale.of(blackoutNanos) ? gap : 0;
+        return gap > scale.ofNanos(blackoutNanos) ? gap : 0;
     }
 
     /** To be called regularly, to notice blackouts. */
@@ -98,7 +98,7 @@ public final class FailureDetector {
         lastTickNanos = nowNanos;
         List<Change> changes = new ArrayList<>();
         peers.forEach((peer, health) -> {
-            if ((blackout || health.isUnread(nowNanos, scale.of(blackoutNanos))) && health.onBlackout()) {
+            if ((blackout || health.isUnread(nowNanos, scale.ofNanos(blackoutNanos))) && health.onBlackout()) {
                 changes.add(new Change(peer, true));
             }
         });
@@ -111,7 +111,7 @@ public final class FailureDetector {
      */
     public synchronized List<Change> judge(NodeAddress peer, long nowNanos) {
         PeerHealth health = peers.get(peer);
-        return health == null ? List.of() : change(peer, health, health.onTurn(nowNanos, scale.of(silenceNanos)));
+        return health == null ? List.of() : change(peer, health, health.onTurn(nowNanos, scale.ofNanos(silenceNanos)));
     }
 
     /**

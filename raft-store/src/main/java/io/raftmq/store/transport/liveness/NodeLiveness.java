@@ -11,6 +11,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +25,7 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(450);
     private static final long BLACKOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long TICK_MILLIS = 50;
+    private static final long LOGGED_SLACK_MILLIS = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(NodeLiveness.class);
 
@@ -36,15 +39,21 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
 
     private final NodeAddress self;
     private final FailureDetector detector;
+    private final Overload overload;
     private final DiskHealth disks = new DiskHealth();
     private final ClockWarnings clockWarnings = new ClockWarnings(System.nanoTime());
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService thread;
     private final ScheduledFuture<?> ticking;
+    // On that thread:
+    private long tickedNanos = System.nanoTime();
+    private boolean overloadLogged;
 
-    /** Begins to judge. */
-    public NodeLiveness(NodeAddress self, TimeoutScale scale) {
+    /** Begins to judge, and to keep {@code overload} up to date. */
+    public NodeLiveness(NodeAddress self, IntSupplier replicas, Overload overload) {
         this.self = self;
+        this.overload = overload;
+        TimeoutScale scale = new TimeoutScale(replicas, overload::detectionSlackNanos);
         this.detector = new FailureDetector(SILENCE_NANOS, BLACKOUT_NANOS, scale, System.nanoTime());
         this.thread = Executors.newSingleThreadScheduledExecutor(
                 new DefaultThreadFactory("raft-" + self.port() + "-liveness", true));
@@ -79,6 +88,7 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     public void forget(NodeAddress peer) {
         detector.forget(peer);
         disks.forget(peer);
+        overload.forget(peer);
     }
 
     public void addListener(Listener listener) {
@@ -116,6 +126,24 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     @Override
     public void onPong(NodeAddress peer, long roundTripNanos, long peerClockMillis) {
         detector.onClock(peer, roundTripNanos, peerClockMillis, System.nanoTime());
+        overload.onPing(peer, roundTripNanos, System.nanoTime());
+    }
+
+    /** A vote request to {@code peer} was answered or has failed. A suspect's silence says nothing about load. */
+    public void onVoteCompleted(NodeAddress peer, long elapsedNanos) {
+        if (!isSuspect(peer)) {
+            overload.onVote(peer, elapsedNanos, System.nanoTime());
+        }
+    }
+
+    @Override
+    public void onLate(long nanos) {
+        overload.onLate(nanos, System.nanoTime());
+    }
+
+    @Override
+    public long slackNanos(@Nullable NodeAddress peer) {
+        return peer == null ? overload.detectionSlackNanos() : overload.connectionSlackNanos(peer, System.nanoTime());
     }
 
     @Override
@@ -130,12 +158,27 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
 
     private void tick() {
         long now = System.nanoTime();
+        adaptTimeouts(now);
         long blackoutNanos = detector.blackoutAt(now);
         if (blackoutNanos > 0) {
             listeners.forEach(listener -> listener.onBlackout(TimeUnit.NANOSECONDS.toMillis(blackoutNanos)));
         }
         tell(detector.tick(now));
         clockWarnings.check(clockOffsetMillis(), now).ifPresent(warning -> log.warn("[{}] {}", self, warning));
+    }
+
+    private void adaptTimeouts(long now) {
+        overload.onLate(now - tickedNanos - TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS), now);
+        tickedNanos = now;
+        overload.update(this::isSuspect, now);
+        long slack = TimeUnit.NANOSECONDS.toMillis(overload.requestSlackNanos());
+        if (!overloadLogged && slack >= LOGGED_SLACK_MILLIS) {
+            overloadLogged = true;
+            log.info("[{}] this node or its peers are overloaded: Raft timeouts are {} ms longer", self, slack);
+        } else if (overloadLogged && slack == 0) {
+            overloadLogged = false;
+            log.info("[{}] Raft timeouts are back to normal", self);
+        }
     }
 
     private void tellSoon(List<FailureDetector.Change> changes) {

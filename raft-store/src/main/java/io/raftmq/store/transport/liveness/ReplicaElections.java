@@ -119,7 +119,13 @@ public final class ReplicaElections {
 
     private static void useDelays(@Nullable FirableTimer timer, long minMillis, long maxMillis, TimeoutScale scale) {
         if (timer != null) {
-            timer.useDelays(() -> scale.of(ThreadLocalRandom.current().nextLong(minMillis, maxMillis)));
+            // The spread grows with the slack, or slow candidates would split the vote again.
+            timer.useDelays(() -> {
+                long slack = scale.slackMillis();
+                return slack
+                        + ThreadLocalRandom.current()
+                                .nextLong(scale.forReplicas(minMillis), scale.forReplicas(maxMillis) + slack / 2);
+            });
         }
     }
 
@@ -188,7 +194,8 @@ public final class ReplicaElections {
     }
 
     private boolean isInDoubt() {
-        return clock.getAsLong() - leaderHeardNanos > DOUBT_NANOS;
+        return clock.getAsLong() - leaderHeardNanos
+                > DOUBT_NANOS + scale.slackNanos().getAsLong();
     }
 
     /**
@@ -238,7 +245,7 @@ public final class ReplicaElections {
      * does not keep them out by asking again.
      */
     private void noteCollector(NodeAddress candidate, long nowNanos) {
-        if (collector == null || nowNanos - askedNanos >= 2 * scale.of(COLLECTING_NANOS)) {
+        if (collector == null || nowNanos - askedNanos >= 2 * scale.ofNanos(COLLECTING_NANOS)) {
             askedNanos = nowNanos;
             collector = candidate;
         }
@@ -277,7 +284,7 @@ public final class ReplicaElections {
     private boolean isAnotherCollecting() {
         NodeAddress candidate = collector;
         return candidate != null
-                && clock.getAsLong() - askedNanos < scale.of(COLLECTING_NANOS)
+                && clock.getAsLong() - askedNanos < scale.ofNanos(COLLECTING_NANOS)
                 && !isSuspect.test(candidate);
     }
 

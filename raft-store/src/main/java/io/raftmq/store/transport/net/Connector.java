@@ -6,6 +6,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.raftmq.store.EventLoops;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Dials a peer. */
@@ -23,20 +24,19 @@ final class Connector {
     }
 
     /** Dials; {@code onFailure} is called on the event loop unless {@code handler} becomes active. */
-    void dial(FrameHandler handler, Consumer<Throwable> onFailure) {
+    void dial(FrameHandler handler, long slackNanos, Consumer<Throwable> onFailure) {
+        Duration timeout = settings.connectTimeout().plusNanos(slackNanos);
         NodeAddress location = settings.locations().locate(peer);
         eventLoops
                 .dialling(eventLoop)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOCATOR, Sockets.ALLOCATOR)
-                .option(
-                        ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                        Math.toIntExact(settings.connectTimeout().toMillis()))
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, Sockets.WATER_MARK)
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        settings.tls().guardMade(channel.pipeline(), settings.connectTimeout());
+                        settings.tls().guardMade(channel.pipeline(), timeout);
                         channel.pipeline().addLast(handler);
                     }
                 })

@@ -192,10 +192,11 @@ public final class InboundLink implements FrameHandler.Owner {
     }
 
     private void tick() {
+        long slack = observer.slackNanos(peer);
         long silence = System.nanoTime() - lastHeardNanos;
         boolean greetedInTime = peer != null
-                || System.nanoTime() - openedNanos < settings.connectTimeout().toNanos();
-        if (!greetedInTime || silence > settings.deadAfter().toNanos()) {
+                || System.nanoTime() - openedNanos < settings.connectTimeout().toNanos() + slack;
+        if (!greetedInTime || silence > settings.deadAfter().toNanos() + slack) {
             log.info("[{}] closing an idle connection from {}", settings.self(), this);
             Sockets.close(channel);
         }

@@ -1,5 +1,7 @@
 package io.raftmq.store.transport.net;
 
+import org.jspecify.annotations.Nullable;
+
 /** Is told how connections fare. Called on event loops: must return at once. */
 public interface LinkObserver {
     /** A connection with {@code peer}, dialled by either side, has been agreed on. */
@@ -21,6 +23,14 @@ public interface LinkObserver {
      * @param peerClockMillis its wall clock when it answered
      */
     void onPong(NodeAddress peer, long roundTripNanos, long peerClockMillis);
+
+    /** A timer on an event loop ran this much later than it was due. */
+    default void onLate(long nanos) {}
+
+    /** What overload adds to the timeouts of a connection with {@code peer}, which is null before its hello. */
+    default long slackNanos(@Nullable NodeAddress peer) {
+        return 0;
+    }
 
     /** {@code peer} reported on its disk in a pong. */
     default void onDiskReport(NodeAddress peer, DiskReport report) {}

@@ -72,7 +72,11 @@ public final class NodeNetwork implements AutoCloseable {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        settings.tls().guardTaken(channel.pipeline(), fallback, settings.connectTimeout());
+                        settings.tls()
+                                .guardTaken(
+                                        channel.pipeline(),
+                                        fallback,
+                                        settings.connectTimeout().plusNanos(observer.slackNanos(null)));
                         InboundLink link = new InboundLink(channel, settings, observer, sink, inbound);
                         channel.pipeline().addLast(new FrameHandler("[" + settings.self() + "]", link));
                     }

@@ -133,17 +133,18 @@ final class PeerConnection implements FrameHandler.Owner {
     }
 
     /** Pings, and closes when the handshake takes too long or nothing was heard for too long. */
-    void tick(long nowNanos) {
+    void tick(long nowNanos, long slackNanos) {
         Channel to = channel;
         if (to == null) {
             return;
         }
         if (!agreed) {
-            if (nowNanos - startedNanos > settings.connectTimeout().toNanos()) {
+            if (nowNanos - startedNanos > settings.connectTimeout().toNanos() + slackNanos) {
                 close("the peer did not respond to the hello");
             }
-        } else if (nowNanos - lastHeardNanos > settings.deadAfter().toNanos()) {
-            close("nothing received for " + settings.deadAfter().toMillis() + " ms");
+        } else if (nowNanos - lastHeardNanos > settings.deadAfter().toNanos() + slackNanos) {
+            close("nothing received for "
+                    + settings.deadAfter().plusNanos(slackNanos).toMillis() + " ms");
         } else {
             ping(to, nowNanos);
         }

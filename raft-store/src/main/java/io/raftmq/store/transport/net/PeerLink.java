@@ -66,6 +66,9 @@ final class PeerLink implements PeerConnection.Owner {
     /** The next try; event loop only. */
     private @Nullable ScheduledFuture<?> redial;
 
+    /** Event loop only. */
+    private long tickedNanos = System.nanoTime();
+
     PeerLink(
             NodeAddress peer,
             ConnectionSettings settings,
@@ -178,7 +181,7 @@ final class PeerLink implements PeerConnection.Owner {
         PeerConnection fresh = new PeerConnection(peer, settings, this);
         connection = fresh;
         try {
-            connector.dial(new FrameHandler(logPrefix, fresh), fresh::onDialFailed);
+            connector.dial(new FrameHandler(logPrefix, fresh), observer.slackNanos(peer), fresh::onDialFailed);
         } catch (RejectedExecutionException closing) {
             log.debug("{} not connecting: this node's transport is closing", logPrefix);
         }
@@ -187,9 +190,11 @@ final class PeerLink implements PeerConnection.Owner {
     private void tick() {
         try {
             long now = System.nanoTime();
+            observer.onLate(now - tickedNanos - settings.pingInterval().toNanos());
+            tickedNanos = now;
             pending.expire(now);
             if (connection != null) {
-                connection.tick(now);
+                connection.tick(now, observer.slackNanos(peer));
             }
             observer.onTurn(peer);
         } catch (RuntimeException | Error e) {

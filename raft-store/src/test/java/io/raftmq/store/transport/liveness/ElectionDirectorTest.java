@@ -37,7 +37,7 @@ class ElectionDirectorTest {
         String knows = groups.get(1);
         List<Timer> timers = new ArrayList<>();
         try (ElectionDirector director =
-                new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run)) {
+                new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run, () -> 0)) {
             for (String group : List.of(waits, knows)) {
                 timers.add(electionOf(group));
                 director.add(follower(group), VOTERS, null, false, follower -> {});
@@ -60,12 +60,12 @@ class ElectionDirectorTest {
     @Test
     void timeoutsFollowTheNumberOfRunningReplicas() {
         try (ElectionDirector director =
-                new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run)) {
+                new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run, () -> 0)) {
             IntStream.range(0, 1_000)
                     .forEach(i -> director.add(follower("g2-" + i), VOTERS, null, false, follower -> {}));
-            assertThat(director.timeoutScale().of(450)).isEqualTo(900);
+            assertThat(director.timeoutScale().ofMillis(450)).isEqualTo(900);
             IntStream.range(0, 900).forEach(i -> director.remove("g2-" + i));
-            assertThat(director.timeoutScale().of(450)).isEqualTo(450);
+            assertThat(director.timeoutScale().ofMillis(450)).isEqualTo(450);
         }
     }
 
@@ -88,7 +88,7 @@ class ElectionDirectorTest {
         String last = groups.get(1_000);
         List<Timer> timers = groups.stream().map(this::electionOf).toList();
         try (ElectionDirector director =
-                new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run)) {
+                new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run, () -> 0)) {
             groups.subList(0, 1_000)
                     .forEach(group -> director.add(follower(group), theirVoters, null, false, follower -> {}));
             director.add(follower(last), VOTERS, null, goesFirst, follower -> {});

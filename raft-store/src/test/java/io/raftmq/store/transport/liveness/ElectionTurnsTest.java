@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 class ElectionTurnsTest {
     private int replicas;
-    private final ElectionTurns turns = new ElectionTurns(new TimeoutScale(() -> replicas));
+    private long slackNanos;
+    private final ElectionTurns turns = new ElectionTurns(new TimeoutScale(() -> replicas, () -> slackNanos));
     private final List<Replica> stood = new ArrayList<>();
     private final List<Replica> spared = new ArrayList<>();
 
@@ -99,6 +100,18 @@ class ElectionTurnsTest {
         turns.pass(10 * ElectionTurns.LONGEST_NANOS - 1);
         assertThat(stood).isEqualTo(slow);
         turns.pass(10 * ElectionTurns.LONGEST_NANOS);
+        assertThat(turns.isAnyoneWaiting()).isFalse();
+    }
+
+    @Test
+    void slowResponsesAdmitNoMoreCandidatesUnderOverload() {
+        slackNanos = 4 * ElectionTurns.ANSWERED_NANOS;
+        List<Replica> slow = ask(ElectionTurns.AT_ONCE, 0);
+        ask(1, 0);
+        turns.pass(0);
+        turns.pass(5 * ElectionTurns.ANSWERED_NANOS - 1);
+        assertThat(stood).isEqualTo(slow);
+        turns.pass(5 * ElectionTurns.ANSWERED_NANOS);
         assertThat(turns.isAnyoneWaiting()).isFalse();
     }
 

@@ -20,7 +20,8 @@ class FailureDetectorTest {
     private static final long DAY = 86_400_000;
 
     private int replicas;
-    private final FailureDetector detector = new FailureDetector(450, 1_000, new TimeoutScale(() -> replicas), 0);
+    private final FailureDetector detector =
+            new FailureDetector(450, 1_000, new TimeoutScale(() -> replicas, () -> 0), 0);
 
     @Test
     void knowsNothingAgainstAStranger() {

@@ -29,6 +29,7 @@ class ReplicaElectionsTest {
     private final Set<NodeAddress> suspects = new HashSet<>();
     private State state = State.STATE_FOLLOWER;
     private int replicas;
+    private long slackNanos;
     private long now;
 
     @Test
@@ -131,6 +132,17 @@ class ReplicaElectionsTest {
         ReplicaElections voter = replica(State.STATE_FOLLOWER);
         voter.onVoteAsked(THIRD.toString(), false);
         now += TimeUnit.MILLISECONDS.toNanos(5_999);
+        assertThat(voter.mayAttempt(now)).isFalse();
+        now += TimeUnit.MILLISECONDS.toNanos(1);
+        assertThat(voter.mayAttempt(now)).isTrue();
+    }
+
+    @Test
+    void aCandidateGetsLongerUnderOverload() {
+        slackNanos = TimeUnit.SECONDS.toNanos(3);
+        ReplicaElections voter = replica(State.STATE_FOLLOWER);
+        voter.onVoteAsked(THIRD.toString(), false);
+        now += TimeUnit.MILLISECONDS.toNanos(3_599);
         assertThat(voter.mayAttempt(now)).isFalse();
         now += TimeUnit.MILLISECONDS.toNanos(1);
         assertThat(voter.mayAttempt(now)).isTrue();
@@ -303,7 +315,7 @@ class ReplicaElectionsTest {
                 List.of(SELF, OTHER, THIRD),
                 suspects::contains,
                 shown::add,
-                new TimeoutScale(() -> replicas),
+                new TimeoutScale(() -> replicas, () -> slackNanos),
                 () -> now);
     }
 }
