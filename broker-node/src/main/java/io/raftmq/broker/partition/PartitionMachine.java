@@ -3,6 +3,7 @@ package io.raftmq.broker.partition;
 import io.raftmq.broker.partition.decide.PartitionLeader;
 import io.raftmq.broker.partition.decide.Pipeline;
 import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.decide.TailAllowance;
 import io.raftmq.broker.partition.format.EntryReader;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
@@ -29,6 +30,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -264,6 +266,11 @@ public final class PartitionMachine {
     public OwedMessages owed() {
         LoadedState from = loaded();
         return new OwedMessages(from.state, new MessagePlaces(from.reader, from.state, from.queue));
+    }
+
+    /** The groups that have more parked messages than a trim keeps, and the offset from which each may lose some. */
+    public Map<String, Long> unprotectedOffsets() {
+        return TailAllowance.unprotectedOffsets(state(), limits);
     }
 
     /** Where the consumer groups stand. */

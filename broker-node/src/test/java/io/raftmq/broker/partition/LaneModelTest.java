@@ -76,6 +76,7 @@ class LaneModelTest {
                 + groups.get(1).behindInLanes;
         System.out.println(summary);
         assertThat(cluster.spills()).as(summary).isPositive();
+        assertThat(cluster.tailSpills()).as(summary).isPositive();
         assertThat(groups.get(0).behindInLanes).as(summary).isZero();
         assertThat(groups.get(1).behindInLanes).as(summary).isPositive();
         assertThat(groups.get(0).inLanes).as(summary).isGreaterThan(100);

@@ -288,7 +288,8 @@ class LaneTest {
                 small.leader.decideProduce(TestBatches.with(java.util.Collections.nCopies(40, lane(7))), small.now));
         Received first = small.receive(100);
         assertThat(offsets(first)).containsExactly(0L);
-        small.refused(small.leader.decideReceive(small.receiveRequest(1).build(), small.now), ErrorCode.BUSY);
+        assertThat(small.receive(1).leases()).isEmpty();
+        assertThat(small.machine.groups().laneCounts().parked()).isEqualTo(19);
         for (long offset = 0; offset < 40; offset++) {
             small.ack(offset, 1, lease(first, offset));
             first = small.receive(100);

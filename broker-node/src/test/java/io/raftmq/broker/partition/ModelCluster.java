@@ -99,6 +99,10 @@ final class ModelCluster {
         return unspilled.spills;
     }
 
+    int tailSpills() {
+        return unspilled.tailSpills;
+    }
+
     long entries() {
         return committed;
     }

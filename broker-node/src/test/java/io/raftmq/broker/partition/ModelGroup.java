@@ -394,9 +394,9 @@ class ModelGroup {
                     if (mayBeLeftOut(offset)) {
                         continue;
                     }
-                    assertThat(delivered)
+                    assertThat(delivered.contains(offset))
                             .as("%s of group %s was left out", offset, name)
-                            .contains(offset);
+                            .isTrue();
                 }
                 return;
             }

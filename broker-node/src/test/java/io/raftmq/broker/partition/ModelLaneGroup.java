@@ -112,9 +112,9 @@ final class ModelLaneGroup extends ModelGroup {
         for (long earlier = Math.max(before + 1, cluster.machine().logStartOffset()); earlier < offset; earlier++) {
             MessageTraits message = traits.at(earlier);
             if (message != null && message.lane() == lane && !message.hasTtl()) {
-                assertThat(ackDecided)
+                assertThat(ackDecided.contains(earlier))
                         .as("%s of lane %s is delivered before %s is done", offset, lane, earlier)
-                        .contains(earlier);
+                        .isTrue();
             }
         }
     }

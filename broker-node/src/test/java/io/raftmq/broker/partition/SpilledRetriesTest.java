@@ -151,7 +151,8 @@ class SpilledRetriesTest {
     }
 
     @Test
-    void aLongBlockedMessageGroupFillsTheTableAndThatIsLogged() {
+    void belowFeatureLevelFourALongBlockedMessageGroupFillsTheTableAndThatIsLogged() {
+        featureLevel = FeatureLevel.SPILLED_RETRIES;
         produce(Collections.nCopies(2_000, TestBatches.lane(7)));
         limits = new PartitionLimits(1 << 20, 32 << 20, 4_096, 10, 86_400_000, 10, MAX_RUNS, 1_500);
         restart();

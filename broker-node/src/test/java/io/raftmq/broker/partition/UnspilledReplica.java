@@ -13,12 +13,14 @@ import io.raftmq.broker.partition.state.StateLoader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** Replays a log without its spills, all in memory. Spilling must change nothing that a group's table says of any message. */
 final class UnspilledReplica {
     private final PartitionState state = new StateLoader(new TestState()).load();
     int entries;
     int spills;
+    int tailSpills;
 
     void replay(long term, ByteBuffer payload) {
         entries++;
@@ -31,6 +33,7 @@ final class UnspilledReplica {
             PartitionRecord record = entry.next();
             if (record instanceof SpillRecord) {
                 spills++;
+                tailSpills += record instanceof SpillRecord.SpillTails ? 1 : 0;
             } else {
                 long time = state.head.groupTimeMs();
                 state.apply(
@@ -51,6 +54,20 @@ final class UnspilledReplica {
         assertThat(group.outstanding().nextDeadline())
                 .isEqualTo(expected.outstanding().nextDeadline());
         assertThat(group.lanes().counts()).isEqualTo(expected.lanes().counts());
+        for (long lane : expected.lanes().resident()) {
+            assertThat(firstOfLane(group, lane))
+                    .as("the stored deliveries of lane %s", lane)
+                    .isEqualTo(firstOfLane(expected, lane));
+        }
+    }
+
+    private static List<Long> firstOfLane(ConsumerGroup group, long lane) {
+        long head = group.lanes().head(lane);
+        List<Long> offsets = new ArrayList<>(List.of(head));
+        group.lanes()
+                .behind(lane, head, 40)
+                .forEach(range -> LongStream.range(range.first(), range.end()).forEach(offsets::add));
+        return offsets;
     }
 
     private static List<List<Object>> messages(ConsumerGroup group) {

@@ -159,9 +159,7 @@ public final class AdoptionDecider {
         if (group == null) {
             return opener.tooManyGroups();
         }
-
-        if (!request.getDead()
-                && group.outstanding().residentRuns() >= pipeline.limits().maxOutstandingRuns() / 2) {
+        if (!request.getDead() && new TableRoom(group, pipeline.limits()).runsAbove(50) >= 0) {
             return new Decision.Refused<>(
                     ErrorCode.BUSY, "group " + group.name() + " has too many messages outstanding", RETRY_MS);
         }

@@ -101,6 +101,7 @@ final class CopyDecider {
         ConsumerGroup made = opener.find(target);
         if (made != null) {
             spills.spill(made, time);
+            spills.tails().spillExcess(made, time);
         }
         long offset =
                 made == null ? -1 : Math.max(made.cursor(), found.picture().committed());

@@ -143,9 +143,7 @@ public final class DeadLetterDecider {
         if (found.isEmpty()) {
             return pipeline.afterAll(0);
         }
-        if (resend
-                && group.outstanding().residentMessages() + found.size()
-                        > pipeline.limits().maxOutstandingMessages()) {
+        if (resend && found.size() > new TableRoom(group, pipeline.limits()).messagesToResend()) {
             return new Decision.Refused<>(
                     ErrorCode.BUSY,
                     "group " + name + " has " + group.outstanding().residentMessages()

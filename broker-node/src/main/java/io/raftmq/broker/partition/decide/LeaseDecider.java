@@ -187,9 +187,7 @@ final class LeaseDecider {
         for (OffsetRange lost : claim.lost()) {
             if (exact) {
                 foreign = true; // the id may as well be of another group's lease, or of a dead letter's
-            } else if (lost.end() - group.cursor()
-                    > pipeline.limits().maxOutstandingMessages()
-                            - (long) group.outstanding().residentMessages()) {
+            } else if (lost.end() - group.cursor() > maxSkip(group)) {
                 foreign = true; // no leader leases so far ahead, and all that is skipped has to be looked at
             } else if (filtered && lost.end() > group.cursor()) {
                 foreign = true; // what lies before it was not looked at, so it comes again
@@ -200,6 +198,12 @@ final class LeaseDecider {
             }
         }
         return foreign ? ErrorCode.LEASE_EXPIRED.id() : DONE;
+    }
+
+    /** How far beyond the cursor an ack may lie. The table may be fuller than the last leader's, whose latest acks were lost too. */
+    private long maxSkip(ConsumerGroup group) {
+        long limit = pipeline.limits().maxOutstandingMessages();
+        return Math.max(0, Math.min(limit, 2 * limit - group.outstanding().residentMessages()));
     }
 
     private int change(ConsumerGroup group, AckRun run, Wish wish, List<Run> changed) {

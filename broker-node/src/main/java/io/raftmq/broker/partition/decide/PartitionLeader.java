@@ -128,7 +128,9 @@ public final class PartitionLeader {
                 pipeline, applied, halves, keyExpiry, room, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_KEYS);
         MessageStories stories = new MessageStories(reader, applied, queue);
         deadLetters = new DeadLetterDecider(pipeline, opener, places, stories, counts);
-        spills = new SpillDecider(pipeline, () -> featureLevel.getAsInt() >= FeatureLevel.SPILLED_RETRIES);
+        TailDecider tails =
+                new TailDecider(pipeline, queue, () -> featureLevel.getAsInt() >= FeatureLevel.SPILLED_TAILS);
+        spills = new SpillDecider(pipeline, tails, () -> featureLevel.getAsInt() >= FeatureLevel.SPILLED_RETRIES);
         failures = new FailureDecider(pipeline, deadLetters, spills, settings, counts);
         takeover = new TakeoverDecider(
                 pipeline, opener, deadLetters, () -> featureLevel.getAsInt() >= FeatureLevel.TAKEOVER);
@@ -617,10 +619,12 @@ public final class PartitionLeader {
         return warnings.take();
     }
 
-    /** When the next outstanding message of {@code group} becomes visible, group time in ms; Long.MAX_VALUE if none. */
+    /** When the next message of {@code group} may become visible, group time in ms; Long.MAX_VALUE if none. */
     public long nextVisibleAt(String group) {
         ConsumerGroup found = opener.find(group);
-        return found == null ? Long.MAX_VALUE : found.outstanding().nextDeadline();
+        return found == null
+                ? Long.MAX_VALUE
+                : Math.min(found.outstanding().nextDeadline(), spills.tails().nextLookMs(found));
     }
 
     public Pipeline pipeline() {

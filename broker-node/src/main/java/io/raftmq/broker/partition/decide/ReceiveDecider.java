@@ -166,10 +166,12 @@ final class ReceiveDecider {
         ProposedEntry before = pipeline.latest();
         DueFilter filter = sifting == null
                 ? null
-                : new DueFilter(sifting, places, group, isFilledBelow(group, DROP_RETIRED_PERCENT));
+                : new DueFilter(sifting, places, group, room(group).isBelow(DROP_RETIRED_PERCENT));
         DuePlan due = new DuePlan(places, queue, delivery, budget, filter);
         if (!failures.sweep(group, time)) {
-            boolean newToo = !request.getWatch() && group.cursor() < from.end() && roomInTable(group) > 0;
+            boolean newToo = !request.getWatch()
+                    && group.cursor() < from.end()
+                    && (room(group).messages() > 0 || spills.tails().canMakeRoom(group, delivery));
             due.take(group, due(group, sifting, newToo, budget.messagesLeft(), time));
         }
         if (!due.unwanted().isEmpty()) {
@@ -187,13 +189,21 @@ final class ReceiveDecider {
                     time);
         }
         passGap(group, from, time);
+        if (!budget.isSpent()) {
+            spills.tails().makeRoom(group, delivery);
+        }
         FreshPlan fresh = new FreshPlan(
-                from, queue, group, delivery, budget, new FreshPlan.Room(roomInTable(group), roomForRuns(group)));
+                from,
+                queue,
+                group,
+                delivery,
+                budget,
+                new FreshPlan.Room(room(group).messages(), room(group).runs()));
         fresh.sift(
                 sifting,
                 sifting != null
                         && (request.getKeepUnmatched()
-                                ? isFilledBelow(group, KEEP_RETIRED_PERCENT)
+                                ? room(group).isBelow(KEEP_RETIRED_PERCENT)
                                 : hasRoomForRetired(group, sifting, time)));
         fresh.keepExpired(expiry.toDeadLetters(group));
         List<SegmentList> ways = fresh.ways(pipeline.view().head.logStart());
@@ -211,7 +221,10 @@ final class ReceiveDecider {
         entry = entry == null ? leasing.last() : entry;
         if (entry == null) {
             boolean heldBack = group.cursor() < from.end() || group.spilled().nextDeadline() <= time;
-            return heldBack && roomInTable(group) <= 0 && !StartProbe.is(request)
+            return heldBack
+                            && room(group).messages() <= 0
+                            && !spills.tails().canMakeRoom(group, delivery)
+                            && !StartProbe.is(request)
                     ? tableFull(group, time)
                     : answer(Received.NOTHING, waitFor);
         }
@@ -250,7 +263,7 @@ final class ReceiveDecider {
     }
 
     private boolean hasRoomForRetired(ConsumerGroup group, Sifting sifting, long time) {
-        boolean room = isFilledBelow(group, KEEP_RETIRED_PERCENT);
+        boolean room = room(group).isBelow(KEEP_RETIRED_PERCENT);
         if (!room && sifting.others(true).size() > sifting.others(false).size()) {
             warnings.warn(
                     "retired " + group.number(),
@@ -260,11 +273,6 @@ final class ReceiveDecider {
                     time);
         }
         return room;
-    }
-
-    private boolean isFilledBelow(ConsumerGroup group, long percent) {
-        return group.outstanding().residentRuns() < pipeline.limits().maxOutstandingRuns() * percent / 100
-                && group.outstanding().residentMessages() < pipeline.limits().maxOutstandingMessages() * percent / 100;
     }
 
     private static long sum(List<OffsetRange> ranges) {
@@ -326,28 +334,22 @@ final class ReceiveDecider {
         return Math.max(offset, pipeline.view().head.logStart());
     }
 
-    private int roomInTable(ConsumerGroup group) {
-        return roomForRuns(group) <= 0
-                ? 0
-                : pipeline.limits().maxOutstandingMessages()
-                        - group.outstanding().residentMessages();
-    }
-
-    private int roomForRuns(ConsumerGroup group) {
-        return pipeline.limits().maxOutstandingRuns() - group.outstanding().residentRuns();
+    private TableRoom room(ConsumerGroup group) {
+        return new TableRoom(group, pipeline.limits());
     }
 
     private Decision<Received> tableFull(ConsumerGroup group, long time) {
         long untilVisible = group.outstanding().nextDeadline() - time;
-        long parked = group.lanes().counts().parked() - group.spilled().counts().parked();
+        int parked = group.lanes().residentParkedMessages();
         String text = "consumer group " + group.name() + " has "
                 + group.outstanding().residentMessages() + " messages in "
                 + group.outstanding().residentRuns()
                 + " runs that are unacked, or waiting behind unacked messages of their message groups (" + parked
                 + "); ack some to receive more"
-                + (spills.isAllowed()
+                + (spills.isAllowed() ? "" : ". Waiting retries count until the cluster's feature level is raised to 3")
+                + (parked == 0 || spills.tails().isAllowed()
                         ? ""
-                        : ". Waiting retries count until the cluster's feature level is raised to 3");
+                        : ". From feature level 4 on, message groups do not hold each other up");
         warnings.warn("full " + group.number(), text, time);
         return new Decision.Refused<>(
                 ErrorCode.BUSY, text, (int) Math.max(LEAST_RETRY_MS, Math.min(MOST_RETRY_MS, untilVisible)));

@@ -128,7 +128,7 @@ final class RedeliverDecider {
         if (letter == null && offset < pipeline.view().head.logStart()) {
             return refuse(ErrorCode.MESSAGE_GONE, "the message at offset " + offset + " is no longer retained", 0);
         }
-        if (group.outstanding().residentMessages() >= pipeline.limits().maxOutstandingMessages()) {
+        if (new TableRoom(group, pipeline.limits()).messagesToResend() <= 0) {
             return refuse(
                     ErrorCode.BUSY,
                     "group " + group.name() + " has " + group.outstanding().residentMessages()

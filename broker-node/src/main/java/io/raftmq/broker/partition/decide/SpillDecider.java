@@ -2,7 +2,6 @@ package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.format.SpillRecord.ReleaseDiscarded;
 import io.raftmq.broker.partition.format.SpillRecord.Spill;
-import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.OutstandingTable;
@@ -19,25 +18,31 @@ import java.util.function.BooleanSupplier;
  * where a message is.
  */
 final class SpillDecider {
-    /** A lane is spilled and read back whole, so one with more runs stays in memory. */
+    /** The front of a lane is spilled and read back whole, so one with more runs stays in memory. */
     static final int MAX_LANE_RUNS = 32;
 
-    /** The same in messages. It also keeps a blocked lane from parking a backlog of any length, which retention would keep. */
+    /** The same in messages. Retention keeps all of a front. */
     static final int MAX_LANE_MESSAGES = 1_000;
 
     private static final int RANGES_PER_RECORD = 1_000;
     private static final int PLACES_PER_RELEASE = 5_000;
 
     private final Pipeline pipeline;
+    private final TailDecider tails;
     private final BooleanSupplier allowed;
 
     /** Groups whose next receive of an odd size gives the odd message to first delivery. */
     private final Set<Integer> newMessageNext = new HashSet<>();
 
     /** @param allowed whether every node can replay spills */
-    SpillDecider(Pipeline pipeline, BooleanSupplier allowed) {
+    SpillDecider(Pipeline pipeline, TailDecider tails, BooleanSupplier allowed) {
         this.pipeline = pipeline;
+        this.tails = tails;
         this.allowed = allowed;
+    }
+
+    TailDecider tails() {
+        return tails;
     }
 
     boolean isAllowed() {
@@ -47,13 +52,12 @@ final class SpillDecider {
     /** Spills the group's waiting retries if its table is half full. */
     void spill(ConsumerGroup group, long time) {
         OutstandingTable table = group.outstanding();
-        PartitionLimits limits = pipeline.limits();
-        boolean halfFull = table.residentRuns() >= limits.maxOutstandingRuns() / 2
-                || table.residentMessages() >= limits.maxOutstandingMessages() / 2;
-        if (!halfFull || !isAllowed()) {
+        if (new TableRoom(group, pipeline.limits()).isBelow(50) || !isAllowed()) {
             return;
         }
-        List<OffsetRange> ranges = table.residentRetries().stream()
+        List<Run> retries = table.residentRetries();
+        tails.spillBehind(group, retries, time);
+        List<OffsetRange> ranges = retries.stream()
                 .filter(run -> run.lane() == 0 || group.lanes().fits(run.lane(), MAX_LANE_RUNS, MAX_LANE_MESSAGES))
                 .map(Run::range)
                 .toList();
@@ -70,7 +74,7 @@ final class SpillDecider {
     List<Run> due(ConsumerGroup group, long time, int maxMessages) {
         OutstandingTable table = group.outstanding();
         int maxRuns = pipeline.limits().maxOutstandingRuns();
-        if (table.residentRuns() >= maxRuns) {
+        if (new TableRoom(group, pipeline.limits()).runs() <= 0) {
             List<Run> resident = table.residentDue(time, maxMessages);
             if (!resident.isEmpty() || table.leasedRuns() >= maxRuns) {
                 return resident;

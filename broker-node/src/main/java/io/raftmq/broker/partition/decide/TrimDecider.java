@@ -5,6 +5,7 @@ import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.Trim;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.partition.result.Trimmed;
 import io.raftmq.broker.partition.state.PartitionState;
@@ -46,8 +47,12 @@ final class TrimDecider {
         if (target <= start) {
             return pipeline.afterAll(new Trimmed(start, Map.of(), false));
         }
-        long possible = keeper.keep(queue, start, target, time);
+        Disposition why =
+                retention.pressedBelow() > 0 ? Disposition.DELETED_FOR_SPACE : Disposition.DELETED_BY_RETENTION;
+        TrimKeeper.Prepared prepared = keeper.keep(queue, start, target, why, time);
+        long possible = prepared.end();
         Map<String, Long> skipped = new GroupStandings(pipeline.view()).skippedBelow(possible);
+        prepared.deleted().forEach((group, messages) -> skipped.merge(group, messages, Long::sum));
         if (pipeline.keepsLedgers() && hasRoomForLedger()) {
             subscribers.get().forEach((group, version) -> openLedger(group, version, time));
         }

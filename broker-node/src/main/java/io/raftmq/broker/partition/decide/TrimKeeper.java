@@ -1,27 +1,47 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.format.DeadLetterRecord.Keep;
+import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;
+import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.result.RetryCounts;
 import io.raftmq.broker.partition.state.QueueIndex;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Retention does not take a message from a group that still has to consume it once more: before the queue's start passes
  * an outstanding message, its group remembers itself where it lies. A trim that would have too many to remember goes less
- * far, by one batch at least, and the next one goes on.
+ * far, by one batch at least, and the next one goes on. The exception is parked messages beyond the {@link TailAllowance}, which are
+ * deleted like those that the group has not reached.
  */
 final class TrimKeeper {
     /** Places that one trim has remembered. */
     private static final int MOST_PLACES = 2_000;
 
-    private record Of(ConsumerGroup group, Kept place) {}
+    /** Outstanding messages that a trim passes. Those without a place are deleted. */
+    private record Of(
+            ConsumerGroup group,
+            OffsetRange range,
+            @Nullable Kept place) {}
+
+    /**
+     * What is prepared for a trim.
+     *
+     * @param end how far it may go: to the target, or to the beginning of a batch before it
+     * @param deleted how many outstanding messages each group has lost
+     */
+    record Prepared(long end, Map<String, Long> deleted) {}
 
     private final Pipeline pipeline;
     private final MessagePlaces places;
@@ -37,9 +57,9 @@ final class TrimKeeper {
      * Has groups remember their outstanding messages in [start, target).
      *
      * @param queue the partition's queue
-     * @return how far the trim may go: to the target, or to the beginning of a batch before it
+     * @param why how the ledgers count deleted messages
      */
-    long keep(QueueIndex queue, long start, long target, long time) {
+    Prepared keep(QueueIndex queue, long start, long target, Disposition why, long time) {
         long end = target;
         List<Of> wanted = outstanding(start, end, MOST_PLACES);
         while (wanted.size() > MOST_PLACES) {
@@ -52,40 +72,53 @@ final class TrimKeeper {
                 break;
             }
             end = Math.min(end, middle == null ? least : Math.max(least, middle.baseOffset()));
-            wanted = outstanding(start, end, MOST_PLACES);
+            if (wanted.stream().mapToLong(each -> each.range().end()).max().orElse(0) > end) {
+                wanted = outstanding(start, end, MOST_PLACES);
+            }
         }
-        keep(wanted, time);
-        return end;
+        return new Prepared(end, append(wanted, why, time));
     }
 
-    /** The groups' outstanding messages there; no more than {@code most} and one. */
+    /** The groups' outstanding messages there; it stops once it has more than {@code most}. */
     private List<Of> outstanding(long start, long end, int most) {
         List<Of> found = new ArrayList<>();
         for (ConsumerGroup group : pipeline.view().groups.all()) {
+            TailAllowance allowance = new TailAllowance(group, pipeline.limits());
             for (Run run : DeadLetterNames.isReader(group.name())
                     ? List.<Run>of()
                     : group.outstanding().within(start, end, most + 1)) {
-                for (Kept place : places.places(group, run.first(), run.end())) {
-                    found.add(new Of(group, place));
-                    if (found.size() > most) {
-                        return found;
-                    }
+                long keptEnd = run.first() + allowance.take(run);
+                for (Kept place : places.places(group, run.first(), keptEnd)) {
+                    found.add(new Of(group, new OffsetRange(place.first(), place.count()), place));
+                }
+                if (keptEnd < run.end()) {
+                    found.add(new Of(group, run.part(keptEnd, run.end()).range(), null));
+                }
+                if (found.size() > most) {
+                    return found;
                 }
             }
         }
         return found;
     }
 
-    private void keep(List<Of> wanted, long time) {
-        List<Kept> parts = new ArrayList<>();
-        for (int i = 0; i < wanted.size(); i++) {
-            parts.add(wanted.get(i).place());
-            counts.kept += wanted.get(i).place().count();
-            ConsumerGroup group = wanted.get(i).group();
-            if (i + 1 == wanted.size() || wanted.get(i + 1).group() != group) {
-                pipeline.append(new Keep(group.number(), List.copyOf(parts)), time);
-                parts.clear();
+    private Map<String, Long> append(List<Of> wanted, Disposition why, long time) {
+        Map<ConsumerGroup, List<Kept>> kept = new LinkedHashMap<>();
+        Map<ConsumerGroup, List<OffsetRange>> deleted = new LinkedHashMap<>();
+        Map<String, Long> lost = new TreeMap<>();
+        for (Of each : wanted) {
+            if (each.place() != null) {
+                kept.computeIfAbsent(each.group(), group -> new ArrayList<>()).add(each.place());
+                counts.kept += each.range().count();
+            } else {
+                deleted.computeIfAbsent(each.group(), group -> new ArrayList<>())
+                        .add(each.range());
+                lost.merge(each.group().name(), (long) each.range().count(), Long::sum);
             }
         }
+        kept.forEach((group, parts) -> pipeline.append(new Keep(group.number(), parts), time));
+        deleted.forEach((group, ranges) -> pipeline.append(
+                new LedgerRecord.Dismiss(group.number(), why, LeaseDecider.relative(ranges, group.cursor())), time));
+        return lost;
     }
 }

@@ -188,6 +188,7 @@ public final class RecordCodec {
             case RecordType.RESUME_DEADLINES -> RestoreCodec.readResume(from);
             case RecordType.REWIND_CLASSIC -> RestoreCodec.readRewind(from);
             case RecordType.SPILL -> SpillCodec.readSpill(from);
+            case RecordType.SPILL_TAILS -> SpillCodec.readSpillTails(from);
             case RecordType.RELEASE_DISCARDED -> SpillCodec.readReleaseDiscarded(from);
             case RecordType.ADVANCE, RecordType.ADVANCE_WITH_REASONS -> LaneCodec.readAdvance(type, from);
             case RecordType.START_LEDGERS -> new LedgerRecord.StartLedgers();

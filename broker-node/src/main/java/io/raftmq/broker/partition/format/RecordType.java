@@ -68,6 +68,7 @@ public final class RecordType {
     static final int NAME_MEMBER = 80;
     static final int REDELIVER = 81;
     static final int SPILL = 90;
+    static final int SPILL_TAILS = 55;
     static final int RELEASE_DISCARDED = 91;
 
     private RecordType() {}
@@ -122,6 +123,7 @@ public final class RecordType {
             case OWN_HELD -> FeatureLevel.OWNERS;
             case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;
             case SPILL -> FeatureLevel.SPILLED_RETRIES;
+            case SPILL_TAILS -> FeatureLevel.SPILLED_TAILS;
             case RELEASE_DISCARDED -> FeatureLevel.SPILLED_RETRIES;
             case SKIP_NUMBERS -> FeatureLevel.RECOVERY;
             case FORGET_ALL_PRODUCERS -> FeatureLevel.BACKUP;

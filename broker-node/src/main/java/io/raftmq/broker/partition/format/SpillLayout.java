@@ -5,6 +5,7 @@ import io.raftmq.broker.partition.model.group.Kept;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.group.SpillCounts;
 import io.raftmq.broker.partition.model.group.SpillId;
+import io.raftmq.broker.partition.model.group.Tail;
 import io.raftmq.store.StateReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * Where spilled retries lie in a partition's state. Only the counts are loaded.
+ * Where spilled retries and tails lie in a partition's state. Only the counts are loaded.
  *
  * <pre>
  * 50 group(4)                                          the current generation and its {@link SpillCounts}
@@ -21,6 +22,8 @@ import java.util.function.IntFunction;
  * 53 group(4) generation(4) lane(8)                    the first offsets of a lane's runs
  * 54 group(4) generation(4) firstOffset(8)             where messages lie that retention has passed ({@link Kept})
  * 55 group(4) generation(4)                            a discarded generation: the offset from which its places remain
+ * 56 group(4) generation(4) lane(8)                    a lane's {@link Tail}
+ * 57 group(4) generation(4) lane(8) firstOffset(8)     a run again, if it is in that tail
  * </pre>
  */
 public enum SpillLayout {
@@ -28,7 +31,9 @@ public enum SpillLayout {
     DUE(0x52),
     LANE(0x53),
     PLACE(0x54),
-    DISCARDED(0x55);
+    DISCARDED(0x55),
+    TAIL(0x56),
+    TAIL_RUN(0x57);
 
     private static final byte COUNTS = 0x50;
     private static final int ID_END = 9;
@@ -65,6 +70,10 @@ public enum SpillLayout {
         return new SpillId(StateKeys.groupOf(key), ByteBuffer.wrap(key).getInt(5));
     }
 
+    public static long laneOf(byte[] key) {
+        return ByteBuffer.wrap(key).getLong(ID_END);
+    }
+
     /** The first offset in the key of a run or a place. */
     public static long firstOf(byte[] key) {
         return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
@@ -97,20 +106,38 @@ public enum SpillLayout {
         return offsets;
     }
 
+    public static byte[] tail(Tail tail) {
+        return new ByteSink(16)
+                .varint(tail.first())
+                .varint(tail.keptEnd())
+                .varint(tail.kept())
+                .toArray();
+    }
+
+    public static Tail tail(byte[] value) {
+        ByteSource from = new ByteSource(value);
+        Tail tail = new Tail(from.varint(), from.varint(), from.varint());
+        from.end();
+        return tail;
+    }
+
     public static byte[] countsKey(int group) {
         return ByteBuffer.allocate(5).put(COUNTS).putInt(group).array();
     }
 
     public static byte[] counts(int generation, SpillCounts counts) {
-        return new ByteSink(32)
+        ByteSink to = new ByteSink(32)
                 .varint(generation)
                 .varint(counts.runs())
                 .varint(counts.messages())
                 .varint(counts.lanes())
                 .varint(counts.parked())
                 .varint(counts.places())
-                .varint(counts.placesEnd())
-                .toArray();
+                .varint(counts.placesEnd());
+        if (counts.tails() > 0) {
+            to.varint(counts.tails()).varint(counts.keptExcess());
+        }
+        return to.toArray();
     }
 
     /** Gives each group its counts. */
@@ -118,8 +145,15 @@ public enum SpillLayout {
         from.scan(new byte[] {COUNTS}, new byte[] {COUNTS + 1}, (key, value) -> {
             ByteSource in = new ByteSource(value);
             int generation = RecordCodec.number(in);
-            SpillCounts counts =
-                    new SpillCounts(in.varint(), in.varint(), in.varint(), in.varint(), in.varint(), in.varint());
+            SpillCounts counts = new SpillCounts(
+                    in.varint(),
+                    in.varint(),
+                    in.varint(),
+                    in.varint(),
+                    in.varint(),
+                    in.varint(),
+                    in.left() > 0 ? in.varint() : 0,
+                    in.left() > 0 ? in.varint() : 0);
             in.end();
             owner.apply(StateKeys.groupOf(key)).spilled().restore(generation, counts);
             return true;

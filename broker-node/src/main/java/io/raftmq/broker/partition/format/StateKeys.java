@@ -28,7 +28,7 @@ import java.nio.ByteBuffer;
  * 40 window(8) hash(8) offset(8)     a message that is found by that hash of a key or unique id ({@link io.raftmq.broker.partition.state.KeyIndex})
  * 41 to 45, 47                       traces: failures, events, members, starts, redeliveries, timers ({@link StoryLayout})
  * 48, 49                             the same as 40, with many hashes in a row ({@link io.raftmq.broker.partition.state.PackedKeys})
- * 50 to 55                           spilled retries ({@link SpillLayout})
+ * 50 to 57                           spilled retries and tails ({@link SpillLayout})
  * 58 group(4)                        a group's ledger ({@link LedgerLayout})
  * 70 to 72                           dormant groups ({@link DormantLayout})
  * </pre>

@@ -11,7 +11,7 @@ import io.raftmq.client.wire.MessageTraits;
  */
 public record Delivery(long timeMs, int laneRun, boolean orderly) {
     /** The lane of an orderly group's messages. A message group may hash to it too, and then merely waits for them. */
-    static final long WHOLE_PARTITION = 1;
+    public static final long WHOLE_PARTITION = 1;
 
     /** The lane of a message, 0 = none. */
     public long lane(MessageTraits message) {

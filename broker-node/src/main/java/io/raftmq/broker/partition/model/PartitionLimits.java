@@ -13,7 +13,7 @@ import io.raftmq.broker.partition.model.transaction.TransactionLimits;
  * @param producerIdleMs a producer that stored nothing for so long is forgotten
  * @param maxGroups consumer groups in memory, beyond which unused ones become dormant; below feature level 4, all groups
  * @param maxOutstandingRuns runs of outstanding messages a group may have in memory before first delivery stops
- * @param maxOutstandingMessages messages a group may have in those runs; waiting retries are spilled at half of either limit
+ * @param maxOutstandingMessages messages a group may have in those runs; also the messages in its tails that outlive retention
  * @param held the bounds of held messages
  * @param transactions the bounds of transactions
  */
@@ -28,7 +28,7 @@ public record PartitionLimits(
         int maxOutstandingMessages,
         HeldLimits held,
         TransactionLimits transactions) {
-    /** 1 MiB entries, 32 MiB or 4,096 of them in flight, 20,000 producers for 24 h, 1,000 groups, 10,000 runs or 100,000 messages. */
+    /** 1 MiB entries, 32 MiB or 4,096 of them in flight, 20,000 producers for 24 h, 1,000 groups, 50,000 runs or 100,000 messages. */
     public static final PartitionLimits DEFAULT = new PartitionLimits(
             1 << 20,
             32 << 20,
@@ -36,7 +36,7 @@ public record PartitionLimits(
             20_000,
             86_400_000,
             1_000,
-            10_000,
+            50_000,
             100_000,
             HeldLimits.DEFAULT,
             TransactionLimits.DEFAULT);

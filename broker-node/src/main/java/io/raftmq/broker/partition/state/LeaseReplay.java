@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.format.PartitionRecord.ChangeVisibility;
 import io.raftmq.broker.partition.format.PartitionRecord.Fail;
 import io.raftmq.broker.partition.format.PartitionRecord.Lease;
 import io.raftmq.broker.partition.format.SpillRecord.Spill;
+import io.raftmq.broker.partition.format.SpillRecord.SpillTails;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.NewLease;
 import io.raftmq.broker.partition.model.group.OffsetRange;
@@ -72,16 +73,29 @@ final class LeaseReplay {
     }
 
     void dismiss(LedgerRecord.Dismiss record, At at, Changes changes) {
-        EventKind how = record.disposition() == Disposition.FILTERED ? EventKind.PASSED : EventKind.ACKED;
+        EventKind how = switch (record.disposition()) {
+            case FILTERED -> EventKind.PASSED;
+            case DELETED_BY_RETENTION, DELETED_FOR_SPACE -> null;
+            default -> EventKind.ACKED;
+        };
         done(record.group(), record.ranges(), how, record.disposition(), at, changes);
     }
 
     private void done(
-            int number, List<OffsetRange> ranges, EventKind how, Disposition disposition, At at, Changes changes) {
+            int number,
+            List<OffsetRange> ranges,
+            @Nullable EventKind how,
+            Disposition disposition,
+            At at,
+            Changes changes) {
         ConsumerGroup group = find(number);
         if (group != null) {
             List<OffsetRange> done = absolute(ranges, group);
-            story.done(group, how, done, at, changes);
+            if (how == null) {
+                story.deleted(group, done, changes);
+            } else {
+                story.done(group, how, done, at, changes);
+            }
             state.ledgers.settle(group, disposition, group.done(done, at.timeMs(), changes));
             deadLetters.release(group, done, changes);
         }
@@ -116,6 +130,13 @@ final class LeaseReplay {
         ConsumerGroup group = find(record.group());
         if (group != null) {
             group.spill(absolute(record.ranges(), group), changes);
+        }
+    }
+
+    void spillTails(SpillTails record, Changes changes) {
+        ConsumerGroup group = find(record.group());
+        if (group != null) {
+            group.spillTails(record.lanes(), changes);
         }
     }
 

@@ -57,6 +57,8 @@ final class LedgerReplay {
     private void countBefore(PartitionRecord record, long timeMs) {
         if (record instanceof LaneRecord.Advance r) {
             listOf(r.group()).forEach(group -> advance(group, r));
+        } else if (record instanceof LedgerRecord.Dismiss r && r.disposition() == Disposition.DELETED_FOR_SPACE) {
+            listOf(r.group()).forEach(group -> state.ledgers.edit(group).deletedForSpaceAt(timeMs));
         } else if (record instanceof LedgerRecord.Mark r) {
             listOf(r.group()).forEach(group -> r.tallies().forEach(state.ledgers.edit(group)::mark));
         } else if (record instanceof PartitionRecord.StartShared r) {

@@ -27,6 +27,7 @@ import io.raftmq.broker.partition.format.PartitionRecord.Trim;
 import io.raftmq.broker.partition.format.RestoreRecord;
 import io.raftmq.broker.partition.format.SpillRecord.ReleaseDiscarded;
 import io.raftmq.broker.partition.format.SpillRecord.Spill;
+import io.raftmq.broker.partition.format.SpillRecord.SpillTails;
 import io.raftmq.broker.partition.format.StoryRecord;
 import io.raftmq.broker.partition.format.TakeoverRecord;
 import io.raftmq.broker.partition.format.TransactionRecord;
@@ -240,6 +241,8 @@ public final class PartitionState {
             leases.fail(r, at, changes);
         } else if (record instanceof Spill r) {
             leases.spill(r, changes);
+        } else if (record instanceof SpillTails r) {
+            leases.spillTails(r, changes);
         } else if (record instanceof ReleaseDiscarded r) {
             deadLetters.releaseDiscarded(r.places());
         } else if (record instanceof StoryRecord r) {

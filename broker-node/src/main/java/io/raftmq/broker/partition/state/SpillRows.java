@@ -5,6 +5,8 @@ import static io.raftmq.broker.partition.format.SpillLayout.DUE;
 import static io.raftmq.broker.partition.format.SpillLayout.LANE;
 import static io.raftmq.broker.partition.format.SpillLayout.PLACE;
 import static io.raftmq.broker.partition.format.SpillLayout.RUN;
+import static io.raftmq.broker.partition.format.SpillLayout.TAIL;
+import static io.raftmq.broker.partition.format.SpillLayout.TAIL_RUN;
 
 import io.raftmq.broker.partition.format.SpillLayout;
 import io.raftmq.broker.partition.format.StateValues;
@@ -14,6 +16,7 @@ import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.group.SpillCounts;
 import io.raftmq.broker.partition.model.group.SpillId;
 import io.raftmq.broker.partition.model.group.SpillStore;
+import io.raftmq.broker.partition.model.group.Tail;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -21,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The spilled retries of all groups, read and written through the state's overlay. */
+/** The spilled retries and tails of all groups, read and written through the state's overlay. */
 public final class SpillRows implements SpillStore {
     private record Discarded(SpillId id, long from) {}
 
@@ -83,6 +86,22 @@ public final class SpillRows implements SpillStore {
     }
 
     @Override
+    public List<Long> lanes(SpillId id) {
+        return lanesIn(LANE, id);
+    }
+
+    @Override
+    public List<Long> lanesWithTail(SpillId id) {
+        return lanesIn(TAIL, id);
+    }
+
+    private List<Long> lanesIn(SpillLayout table, SpillId id) {
+        List<Long> lanes = new ArrayList<>();
+        state.scan(table.key(id), table.end(id), (key, value) -> lanes.add(SpillLayout.laneOf(key)));
+        return lanes;
+    }
+
+    @Override
     public void putLane(SpillId id, long lane, List<Run> runs) {
         state.put(
                 LANE.key(id, lane),
@@ -92,6 +111,39 @@ public final class SpillRows implements SpillStore {
     @Override
     public void removeLane(SpillId id, long lane) {
         state.delete(LANE.key(id, lane));
+    }
+
+    @Override
+    public @Nullable Tail tail(SpillId id, long lane) {
+        byte[] value = state.get(TAIL.key(id, lane));
+        return value == null ? null : SpillLayout.tail(value);
+    }
+
+    @Override
+    public void setTail(SpillId id, long lane, @Nullable Tail tail) {
+        if (tail == null) {
+            state.delete(TAIL.key(id, lane));
+        } else {
+            state.put(TAIL.key(id, lane), SpillLayout.tail(tail));
+        }
+    }
+
+    @Override
+    public void tailRuns(SpillId id, long lane, long from, long to, Predicate<Run> visitor) {
+        state.scan(
+                TAIL_RUN.key(id, lane, from),
+                TAIL_RUN.key(id, lane, to),
+                (key, value) -> visitor.test(SpillLayout.run(key, value)));
+    }
+
+    @Override
+    public void putTailRun(SpillId id, Run run) {
+        state.put(TAIL_RUN.key(id, run.lane(), run.first()), StateValues.run(run));
+    }
+
+    @Override
+    public void removeTailRun(SpillId id, Run run) {
+        state.delete(TAIL_RUN.key(id, run.lane(), run.first()));
     }
 
     @Override
@@ -118,7 +170,7 @@ public final class SpillRows implements SpillStore {
 
     @Override
     public void discard(SpillId id, boolean hasPlaces) {
-        for (SpillLayout table : List.of(RUN, DUE, LANE)) {
+        for (SpillLayout table : List.of(RUN, DUE, LANE, TAIL, TAIL_RUN)) {
             state.abandon(table.key(id), table.end(id));
         }
         if (hasPlaces) {

@@ -75,6 +75,14 @@ final class Storyteller {
         }
     }
 
+    /** Retention is about to take parked messages. As with those that the group has not reached, that is no event. */
+    void deleted(ConsumerGroup group, List<OffsetRange> ranges, Changes changes) {
+        if (isTold(group, changes)) {
+            ranges.forEach(
+                    range -> forgetFailures(group, group.outstanding().within(range.first(), range.end()), changes));
+        }
+    }
+
     /** Attempts failed; the table says so already. Of a lane only the head's did, all behind it is parked. */
     void failed(
             ConsumerGroup group, DeadReason reason, String fullNote, List<OffsetRange> ranges, At at, Changes changes) {

@@ -92,6 +92,7 @@ public record Audience(String topic, Predicate<String> subscribes, List<Consumer
 
     private Map<String, Long> positions(PartitionMachine machine) {
         Map<String, Long> positions = machine.groups().positions();
+        machine.unprotectedOffsets().forEach((group, offset) -> positions.merge(group, offset, Math::min));
         positions.keySet().removeIf(subscribes.negate());
         return positions;
     }

@@ -59,6 +59,9 @@ public record EarlyTrim(Audience audience, long consumedBelow, long forcedBelow)
                             unconsumed,
                             lost);
                 }
+                if (outcome == Outcome.APPLIED && trim.answer().stoppedShort()) {
+                    leader.continueWith(next -> apply(next, counters));
+                }
             });
         }
         leader.carryForwardUrgently();

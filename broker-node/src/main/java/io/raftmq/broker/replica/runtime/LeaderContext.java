@@ -218,6 +218,11 @@ public final class LeaderContext {
         }
     }
 
+    /** Runs a further step on the partition's loop, if this replica still leads then. */
+    void continueWith(Consumer<LeaderContext> step) {
+        whileLeading.accept(step);
+    }
+
     /** Rewrites the waiting messages that keep trimmed entries in the log, even if that gains little. */
     void carryForwardUrgently() {
         carryForward.begin(this, true);

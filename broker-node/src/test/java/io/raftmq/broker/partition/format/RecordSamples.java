@@ -152,6 +152,7 @@ public final class RecordSamples {
             new DedupeRecord.SkipKeyed(7, 1, 40, 3),
             new DedupeRecord.DropKeys(List.of(new Due(KEY, TIME))),
             new SpillRecord.Spill(3, RANGES),
+            new SpillRecord.SpillTails(3, List.of(7L, Long.MIN_VALUE)),
             new SpillRecord.ReleaseDiscarded(5_000),
             new StoryRecord.NameMember("member"),
             new StoryRecord.Redeliver(3, new RedeliveryId(-5, 6), 1L << 40, null),

@@ -168,7 +168,7 @@ public final class ConsumerGroup {
 
     /** Restores a stored run. */
     public void restore(Run run) {
-        table.add(run, change(GroupChanges.NONE));
+        table.restore(run, change(GroupChanges.NONE));
     }
 
     /** Restores a stored place. */
@@ -341,6 +341,13 @@ public final class ConsumerGroup {
     public void spill(List<OffsetRange> ranges, GroupChanges changes) {
         OutstandingChange change = change(changes);
         ranges.forEach(range -> table.spill(range.first(), range.end(), change));
+        change.settle(0);
+    }
+
+    /** The parked messages of these lanes leave memory. */
+    public void spillTails(List<Long> lanes, GroupChanges changes) {
+        OutstandingChange change = change(changes);
+        lanes.forEach(lane -> table.spillTail(lane, change));
         change.settle(0);
     }
 

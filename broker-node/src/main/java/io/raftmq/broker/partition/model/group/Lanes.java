@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.model.group;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -19,7 +20,8 @@ import java.util.TreeMap;
  * </pre>
  *
  * The members at the front are leased to one consumer under one lease and one deadline, or exactly one of them waits;
- * all behind are parked. A lane without outstanding messages is free, and nothing is remembered of it.
+ * all behind are parked, the last of them possibly in {@link Tails}.
+ * A lane without outstanding messages is free, and nothing is remembered of it.
  *
  * <p>Whatever happens to the table, {@link #settle} then brings the lanes it touched into this form: it puts the next
  * parked message on offer when the front is done, and parks again what a consumer was given behind a message that failed
@@ -31,6 +33,7 @@ public final class Lanes {
     private final Map<Long, TreeMap<Long, Run>> byLane = new HashMap<>();
     private Set<Long> touched = new LinkedHashSet<>();
     private int parkedMessages;
+    private int parkedRuns;
     private int failedHeads;
 
     Lanes(OutstandingTable table, SpilledTable spilled) {
@@ -60,12 +63,13 @@ public final class Lanes {
 
     private void count(Run run, int sign) {
         parkedMessages += run.isParked() ? sign * run.count() : 0;
+        parkedRuns += run.isParked() ? sign : 0;
         failedHeads += run.isFailed() ? sign : 0;
     }
 
     /** Whether messages of that lane are outstanding. */
     public boolean isBusy(long lane) {
-        return isResident(lane) || spilled.hasLane(lane);
+        return isResident(lane) || spilled.tails().of(lane) != null || spilled.hasLane(lane);
     }
 
     /** Whether no lane is resident. */
@@ -73,7 +77,29 @@ public final class Lanes {
         return byLane.isEmpty();
     }
 
-    boolean isResident(long lane) {
+    public Set<Long> resident() {
+        return Collections.unmodifiableSet(byLane.keySet());
+    }
+
+    public int residentParkedRuns() {
+        return parkedRuns;
+    }
+
+    public int residentParkedMessages() {
+        return parkedMessages;
+    }
+
+    /** The parked runs of a lane that are in memory and behind all of its other runs there, by offset. */
+    public List<Run> residentParked(long lane) {
+        List<Run> runs = residentRuns(lane);
+        int from = runs.size();
+        while (from > 1 && runs.get(from - 1).isParked()) {
+            from--;
+        }
+        return runs.subList(from, runs.size());
+    }
+
+    public boolean isResident(long lane) {
         return byLane.containsKey(lane);
     }
 
@@ -107,7 +133,7 @@ public final class Lanes {
         return runs.isEmpty() ? -1 : runs.get(0).first();
     }
 
-    /** The lane's outstanding messages behind {@code offset}, in order, at most {@code most}. */
+    /** The lane's outstanding messages behind {@code offset}, which is not in its tail, in order, at most {@code most}. */
     public List<OffsetRange> behind(long lane, long offset, int most) {
         List<OffsetRange> found = new ArrayList<>();
         TreeMap<Long, Run> ofLane = byLane.get(lane);
@@ -129,6 +155,10 @@ public final class Lanes {
                 left -= count;
             }
         }
+        for (Run run : left == 0 ? List.<Run>of() : spilled.tails().first(lane, Long.MAX_VALUE, left)) {
+            found.add(new OffsetRange(run.first(), Math.min(left, run.count())));
+            left -= run.count();
+        }
         return found;
     }
 
@@ -144,6 +174,9 @@ public final class Lanes {
         }
         touched = new LinkedHashSet<>();
         for (long lane : lanes) {
+            if (!isResident(lane)) {
+                table.refill(lane, changes);
+            }
             TreeMap<Long, Run> ofLane = byLane.get(lane);
             if (ofLane != null) {
                 settle(ofLane.firstEntry().getValue(), ofLane, readyAtMs, changes);

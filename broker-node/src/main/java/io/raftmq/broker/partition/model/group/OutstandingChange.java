@@ -35,6 +35,7 @@ final class OutstandingChange implements OutstandingTable.Changes {
     /** The last step of each change: brings the lanes it touched into order. */
     void settle(long readyAtMs) {
         table.lanes().settle(readyAtMs, this);
+        group.spilled().storeCounts();
     }
 
     /** Messages are delivered once more. Another attempt, unless it is one of what was leased and not begun. */

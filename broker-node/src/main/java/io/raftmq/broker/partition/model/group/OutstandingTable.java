@@ -13,13 +13,18 @@ import org.jspecify.annotations.Nullable;
  * The messages of one group that were delivered and not acked, as disjoint runs, by offset and by deadline. Neighbouring
  * runs that share a fate are one. Its size is bounded by whoever decides to lease more; the table only counts.
  *
- * <p>A run is either resident, in memory, or in the {@link SpilledTable}; a lane is in one of them whole. Reads see both, and a
- * change first makes the runs it touches resident.
+ * <p>A run is either resident, in memory, or in the {@link SpilledTable}; a lane is in one of them whole, apart from its
+ * tail. Reads see both. A change first makes the runs it touches resident, but parked runs join and leave a tail in place.
  */
 public final class OutstandingTable {
     static final Comparator<Run> BY_DEADLINE = (one, other) -> one.deadlineMs() != other.deadlineMs()
             ? Long.compare(one.deadlineMs(), other.deadlineMs())
             : Long.compare(one.first(), other.first());
+
+    // How many messages come back from a tail at once, unless so many runs are resident. Both are part of the stored
+    // format.
+    private static final int REFILL_MESSAGES = 16;
+    private static final int REFILL_SINGLY_FROM_RUNS = 10_000;
 
     /** Receives the table's own changes. */
     interface Changes {
@@ -197,10 +202,41 @@ public final class OutstandingTable {
         }
     }
 
+    /** Moves the resident parked runs of a lane to its tail. */
+    void spillTail(long lane, Changes changes) {
+        for (Run run : lanes.residentParked(lane)) {
+            delete(run);
+            changes.removed(run.first());
+            spilled.tails().add(run);
+        }
+    }
+
+    /** Makes the start of a lane's tail resident, if the lane has no front any more. */
+    void refill(long lane, Changes changes) {
+        if (spilled.tails().of(lane) != null && !spilled.hasLane(lane)) {
+            int most = residentRuns() < REFILL_SINGLY_FROM_RUNS ? REFILL_MESSAGES : 1;
+            spilled.tails().take(lane, Long.MAX_VALUE, most).forEach(run -> join(run, changes));
+        }
+    }
+
+    /** Adds a stored resident run. */
+    void restore(Run run, Changes changes) {
+        join(run, changes);
+        lanes.areSettled();
+    }
+
     /** Adds a run that overlaps none, joined with its resident neighbours where they share a fate. */
     void add(Run run, Changes changes) {
+        boolean inTail = spilled.tails().covering(run) != null;
+        if (inTail && run.isParked()) {
+            spilled.tails().add(run);
+            return;
+        }
         if (run.lane() != 0 && !lanes.isResident(run.lane())) {
             spilled.takeLane(run.lane()).forEach(earlier -> join(earlier, changes));
+        }
+        if (inTail) {
+            spilled.tails().take(run.lane(), run.first(), Integer.MAX_VALUE).forEach(earlier -> join(earlier, changes));
         }
         join(run, changes);
     }
@@ -227,9 +263,23 @@ public final class OutstandingTable {
         if (from >= to) {
             return List.of();
         }
-        if (mayBeSpilled(from, to)) {
-            spilled.take(from, to).forEach(run -> join(run, changes));
+        if (!mayBeSpilled(from, to)) {
+            return cutResident(from, to, changes);
         }
+        List<Run> parts = new ArrayList<>();
+        for (Run row : spilled.overlapping(from, to, Integer.MAX_VALUE)) {
+            if (spilled.tails().covering(row) != null) {
+                parts.add(spilled.tails().cut(row, from, to));
+            } else {
+                spilled.take(row).forEach(run -> join(run, changes));
+            }
+        }
+        parts.addAll(cutResident(from, to, changes));
+        parts.sort(Comparator.comparingLong(Run::first));
+        return parts;
+    }
+
+    private List<Run> cutResident(long from, long to, Changes changes) {
         List<Run> hit = new ArrayList<>(overlapping(from, to).values());
         List<Run> parts = new ArrayList<>(hit.size());
         for (Run run : hit) {

@@ -24,10 +24,29 @@ public interface SpillStore {
 
     boolean hasLane(SpillId id, long lane);
 
+    /** The lanes whose front is spilled. */
+    List<Long> lanes(SpillId id);
+
+    List<Long> lanesWithTail(SpillId id);
+
     /** Lists the runs of a lane, which are stored already. */
     void putLane(SpillId id, long lane, List<Run> runs);
 
     void removeLane(SpillId id, long lane);
+
+    @Nullable
+    Tail tail(SpillId id, long lane);
+
+    /** Null removes it. */
+    void setTail(SpillId id, long lane, @Nullable Tail tail);
+
+    /** Visits the runs of a lane's tail that begin in [from, to), by offset. */
+    void tailRuns(SpillId id, long lane, long from, long to, Predicate<Run> visitor);
+
+    /** Lists a run, which is stored already, in the tail of its lane. */
+    void putTailRun(SpillId id, Run run);
+
+    void removeTailRun(SpillId id, Run run);
 
     /** The places that overlap [from, to), whole and by offset. */
     List<Kept> places(SpillId id, long from, long to);

@@ -7,14 +7,17 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a group's outstanding messages that is in the stored state only: retries that wait for their backoff, whole
- * lanes behind such retries, and the places of messages that retention has passed. Memory holds counts and a
+ * The part of a group's outstanding messages that is in the stored state only: retries that wait for their backoff, the
+ * fronts of their lanes, the {@link Tails} of any lanes, and the places of messages that retention has passed. Memory holds counts and a
  * {@link RetryWindow}. A group that has spilled nothing never reads or writes the store.
  */
 public final class SpilledTable {
     private @Nullable SpillStore store;
     private SpillId id;
     private SpillCounts counts = SpillCounts.NONE;
+    private boolean countsChanged;
+    private LaneFilter lanes = newLaneFilter();
+    private Tails tails = new Tails(this);
     private RetryWindow window = new RetryWindow();
 
     /** No run lies below this offset. It lets a scan skip the tombstones of finished retries, and changes no result. */
@@ -41,10 +44,16 @@ public final class SpilledTable {
     public void restore(int generation, SpillCounts stored) {
         id = new SpillId(id.group(), generation);
         counts = stored;
+        lanes = newLaneFilter();
+        tails = new Tails(this);
     }
 
     public SpillCounts counts() {
         return counts;
+    }
+
+    public Tails tails() {
+        return tails;
     }
 
     /** Whether there is no run. */
@@ -82,45 +91,64 @@ public final class SpilledTable {
     }
 
     boolean hasLane(long lane) {
-        return counts.lanes() > 0 && store().hasLane(id, lane);
+        return lanes.mayContain(lane, counts.lanes()) && store().hasLane(id, lane);
     }
 
     /** The runs of a lane, by offset; none if it is not spilled. */
     List<Run> lane(long lane) {
-        return counts.lanes() == 0 ? List.of() : store().lane(id, lane);
+        return lanes.mayContain(lane, counts.lanes()) ? store().lane(id, lane) : List.of();
     }
 
     /** Adds one run of plain messages, or all runs of one lane. */
     void add(List<Run> runs) {
         List<Run> rows = new ArrayList<>();
-        for (Run run : runs) {
-            for (long from = run.first(); from < run.end(); from += SpillStore.MAX_ROW_MESSAGES) {
-                rows.add(run.part(from, from + SpillStore.MAX_ROW_MESSAGES));
-            }
+        runs.forEach(run -> rows.addAll(putRows(run)));
+        long lane = runs.get(0).lane();
+        if (lane != 0) {
+            store().putLane(id, lane, rows);
+            lanes.set(lane, true);
+            count(counts.plusLanes(1));
         }
-        for (Run row : rows) {
+    }
+
+    /** Stores a run, and returns its rows. */
+    List<Run> putRows(Run run) {
+        List<Run> rows = new ArrayList<>(1);
+        for (long from = run.first(); from < run.end(); from += SpillStore.MAX_ROW_MESSAGES) {
+            Run row = run.part(from, from + SpillStore.MAX_ROW_MESSAGES);
+            rows.add(row);
             store().put(id, row);
-            counts = counts.plus(row, 1);
+            count(counts.plus(row, 1));
             lowest = Math.min(lowest, row.first());
             if (!row.isParked()) {
                 window.added(row);
             }
         }
-        long lane = runs.get(0).lane();
-        if (lane != 0) {
-            store().putLane(id, lane, rows);
-            counts = counts.plusLanes(1);
-        }
-        store().putCounts(id, counts);
+        return rows;
     }
 
-    /** Removes the runs that overlap [from, to), with all other runs of their lanes, and answers them. */
-    List<Run> take(long from, long to) {
-        List<Run> taken = new ArrayList<>();
-        for (Run run : overlapping(from, to, Integer.MAX_VALUE)) {
-            taken.addAll(run.lane() == 0 ? remove(List.of(run)) : takeLane(run.lane()));
+    void removeRow(Run row) {
+        store().remove(id, row);
+        count(counts.plus(row, -1));
+        window.removed(row);
+    }
+
+    void count(SpillCounts changed) {
+        counts = changed;
+        countsChanged = true;
+    }
+
+    /** The last step of each change. */
+    void storeCounts() {
+        if (countsChanged) {
+            store().putCounts(id, counts);
+            countsChanged = false;
         }
-        return taken;
+    }
+
+    /** Removes a run that is in no tail, with the rest of its lane's front, and returns them. */
+    List<Run> take(Run row) {
+        return row.lane() == 0 ? remove(List.of(row)) : takeLane(row.lane());
     }
 
     /** Removes the runs of a lane, and answers them. */
@@ -130,17 +158,13 @@ public final class SpilledTable {
             return runs;
         }
         store().removeLane(id, lane);
-        counts = counts.plusLanes(-1);
+        lanes.set(lane, false);
+        count(counts.plusLanes(-1));
         return remove(runs);
     }
 
     private List<Run> remove(List<Run> runs) {
-        for (Run run : runs) {
-            store().remove(id, run);
-            counts = counts.plus(run, -1);
-            window.removed(run);
-        }
-        store().putCounts(id, counts);
+        runs.forEach(this::removeRow);
         return runs;
     }
 
@@ -151,12 +175,17 @@ public final class SpilledTable {
 
     /** Adds a place that overlaps none. */
     void add(Kept place) {
+        tails.keep(place.first(), place.end());
+        put(place);
+        storeCounts();
+    }
+
+    private void put(Kept place) {
         for (long from = place.first(); from < place.end(); from += SpillStore.MAX_ROW_MESSAGES) {
             Kept row = place.part(from, from + SpillStore.MAX_ROW_MESSAGES);
             store().put(id, row);
-            counts = counts.plus(row, 1);
+            count(counts.plus(row, 1));
         }
-        store().putCounts(id, counts);
     }
 
     /** Removes the places in [from, to), and answers them; one that reaches beyond keeps its other part. */
@@ -164,18 +193,16 @@ public final class SpilledTable {
         List<Kept> parts = new ArrayList<>();
         for (Kept place : places(from, to)) {
             store().remove(id, place);
-            counts = counts.plus(place, -1);
+            count(counts.plus(place, -1));
             if (place.first() < from) {
-                add(place.part(place.first(), from));
+                put(place.part(place.first(), from));
             }
             if (place.end() > to) {
-                add(place.part(to, place.end()));
+                put(place.part(to, place.end()));
             }
             parts.add(place.part(from, to));
         }
-        if (!parts.isEmpty()) {
-            store().putCounts(id, counts);
-        }
+        storeCounts();
         return parts;
     }
 
@@ -189,7 +216,15 @@ public final class SpilledTable {
         }
     }
 
-    private SpillStore store() {
+    private LaneFilter newLaneFilter() {
+        return new LaneFilter(() -> store().lanes(id));
+    }
+
+    SpillId id() {
+        return id;
+    }
+
+    SpillStore store() {
         if (store == null) {
             throw new IllegalStateException("group " + id.group() + " has no store for spilled retries");
         }
