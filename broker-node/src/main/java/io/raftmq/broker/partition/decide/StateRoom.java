@@ -32,7 +32,7 @@ public final class StateRoom {
     }
 
     <A> Decision.@Nullable Refused<A> refusesTimers() {
-        return check(StateSizes::timers, "delayed messages", "cancel some, or wait until they are due");
+        return check(StateSizes::timers, "delayed messages", "cancel some");
     }
 
     private <A> Decision.@Nullable Refused<A> check(ToLongFunction<StateSizes> size, String kind, String advice) {

@@ -57,8 +57,7 @@ final class StateBudget {
             consumed.clear();
             return NO_LIMIT;
         }
-        // Pending timers may lie among the consumed messages, and are not freed with them.
-        long spare = Math.max(0, consumedBytes(image) - LongStream.of(sizes).sum());
+        long spare = consumedBytes(image);
         return reading.headroom() + reading.reclaimable() + spare > DiskWatch.TIGHT_PERCENT * percent
                 ? NO_LIMIT
                 : share;
@@ -107,6 +106,21 @@ final class StateBudget {
                 consumed.put(id, new SpareEntries(0, entries.pinnedEnd(), entries.end()));
             }
         });
-        return log.bytesOf(consumed);
+        return withoutTimers(new HashMap<>(consumed));
+    }
+
+    /** A partition's pending timers may lie among its consumed messages, and are not freed with them. */
+    private long withoutTimers(Map<GroupId, SpareEntries> entries) {
+        Map<GroupId, SpareEntries> mixed = new HashMap<>();
+        long timerBytes = 0;
+        for (PartitionRuntime runtime : partitions.all()) {
+            long bytes = runtime.status().stateSizes().timers();
+            SpareEntries spare = bytes > 0 ? entries.remove(runtime.id()) : null;
+            if (spare != null) {
+                mixed.put(runtime.id(), spare);
+                timerBytes += bytes;
+            }
+        }
+        return log.bytesOf(entries) + Math.max(0, log.bytesOf(mixed) - timerBytes);
     }
 }
