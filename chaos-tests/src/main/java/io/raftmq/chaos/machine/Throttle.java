@@ -44,7 +44,7 @@ public final class Throttle implements AutoCloseable {
         try {
             Files.createDirectories(group);
             List<String> memberships = Files.readAllLines(Path.of("/proc", String.valueOf(pid), "cgroup"));
-            Throttle throttle = new Throttle(ROOT.resolve(groupOf(memberships)), group, device, pid);
+            Throttle throttle = new Throttle(ROOT.resolve(groupOf("blkio", memberships)), group, device, pid);
             Files.writeString(group.resolve(LIMIT), device + " " + writesPerSecond);
             Files.writeString(group.resolve(MEMBERS), String.valueOf(pid));
             return throttle;
@@ -72,12 +72,12 @@ public final class Throttle implements AutoCloseable {
                 .orElse(0);
     }
 
-    /** Where a process is in this hierarchy, from lines like {@code 8:blkio:/some/group}; empty for its root. */
-    static String groupOf(List<String> lines) {
+    /** Where a process is in a controller's hierarchy, from lines like {@code 8:blkio:/some/group}; empty for its root. */
+    static String groupOf(String controller, List<String> lines) {
         return lines.stream()
                 .map(line -> line.split(":", 3))
                 .filter(field ->
-                        field.length == 3 && Arrays.asList(field[1].split(",")).contains("blkio"))
+                        field.length == 3 && Arrays.asList(field[1].split(",")).contains(controller))
                 .map(field -> field[2].replaceFirst("^/+", ""))
                 .findFirst()
                 .orElse("");

@@ -1,6 +1,7 @@
 package io.raftmq.chaos.nemesis;
 
 import io.raftmq.chaos.cluster.Equipment;
+import io.raftmq.chaos.machine.CpuQuota;
 import io.raftmq.chaos.machine.DiskProbe;
 import io.raftmq.chaos.machine.FakeClock;
 import io.raftmq.chaos.machine.Throttle;
@@ -71,6 +72,7 @@ public record Capabilities(List<FaultKind> possible, Map<String, List<FaultKind>
                         : Optional.of("this system does not allow network fault injection");
             case DISKS -> DiskProbe.missing(directory);
             case THROTTLE -> Throttle.missing().or(() -> DiskProbe.missing(directory));
+            case CPU -> CpuQuota.missing();
             case CLOCKS ->
                 FakeClock.available()
                         ? Optional.empty()

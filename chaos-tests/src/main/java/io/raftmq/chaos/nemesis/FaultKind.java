@@ -44,6 +44,10 @@ public enum FaultKind {
     DISK_STALL(Means.DISKS, 1, 4_000),
     /** A node's disk takes a few writes a second. */
     DISK_SLOW(Means.THROTTLE, 1, 6_000),
+    /** A node is limited to a tenth of a core. */
+    CPU_SLOW(Means.CPU, 1, 10_000),
+    /** All nodes are limited to a tenth of a core each. */
+    CPU_SLOW_ALL(Means.CPU, 1, 10_000),
     /** A node's wall clock is a day ahead, or behind. */
     CLOCK(Means.CLOCKS, 1, 4_000),
     /** Files of a node that was killed are damaged: a bit flipped, a sector overwritten, an end cut off. */

@@ -10,6 +10,8 @@ public enum Means {
     DISKS,
     /** The same, which can be slowed down. */
     THROTTLE,
+    /** A CPU quota for each node. */
+    CPU,
     /** A clock of its own for each node. */
     CLOCKS
 }

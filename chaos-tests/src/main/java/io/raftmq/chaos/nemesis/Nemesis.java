@@ -88,6 +88,7 @@ public final class Nemesis {
                 case DISK_FULL -> hands.put(kind, new FullDiskHand(cluster));
                 case DISK_ERROR -> hands.put(kind, new BrokenDiskHand(cluster));
                 case DISK_STALL, DISK_SLOW -> hands.put(kind, disk);
+                case CPU_SLOW, CPU_SLOW_ALL -> hands.put(kind, new CpuHand(cluster));
                 case CLOCK -> hands.put(kind, new ClockHand(cluster, operator));
                 case BIT_FLIP -> hands.put(kind, new DamageHand(cluster, operator));
                 default -> throw new IllegalStateException("nothing injects " + kind.text());

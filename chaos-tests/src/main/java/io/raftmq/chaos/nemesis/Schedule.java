@@ -56,10 +56,10 @@ public final class Schedule {
     private int count(FaultKind kind) {
         return switch (kind) {
             case KILL_MAJORITY -> clusterSize / 2 + 1;
-            case KILL_ALL, POWER_CUT_ALL, TRANSFER, ROLLING_RESTART -> clusterSize;
+            case KILL_ALL, POWER_CUT_ALL, CPU_SLOW_ALL, TRANSFER, ROLLING_RESTART -> clusterSize;
             case BRIDGE -> 2;
             case KILL, PAUSE, PAUSE_LEADER, ISOLATE, VANISH, ONE_WAY, SLOW, MOVE, POWER_CUT -> 1;
-            case DISK_FULL, DISK_ERROR, DISK_STALL, DISK_SLOW, CLOCK, BIT_FLIP -> 1;
+            case DISK_FULL, DISK_ERROR, DISK_STALL, DISK_SLOW, CPU_SLOW, CLOCK, BIT_FLIP -> 1;
             case KILL_LEADER, NODE_DOWN, LAGGING_MAJORITY, NODE_LOST, MOVE_BACK, MOVE_BACK_DEGRADED -> 1;
             case STALE_VOTER, DISK_REPLACE, CORRUPT, DISK_HANG -> 1;
         };

@@ -59,7 +59,8 @@ public final class Chaos implements Callable<Integer> {
             paramLabel = "KIND",
             description = "kill, kill-majority, kill-all, pause, pause-leader, isolate, vanish, one-way, bridge,"
                     + " slow, transfer, rolling-restart, move, power-cut, power-cut-all, disk-full, disk-error,"
-                    + " disk-stall, disk-slow, clock, bit-flip; a kind listed twice occurs twice as often;"
+                    + " disk-stall, disk-slow, cpu-slow, cpu-slow-all, clock, bit-flip;"
+                    + " a kind listed twice occurs twice as often;"
                     + " default: all of these that this machine supports. Or, on large logs: kill-leader,"
                     + " node-down, lagging-majority, node-lost, move-back, move-back-degraded, stale-voter,"
                     + " disk-replace, corrupt, disk-hang; 'replication' selects all of these")

@@ -16,9 +16,9 @@ class ThrottleTest {
 
     @Test
     void knowsWhereAProcessWasBefore() {
-        assertThat(Throttle.groupOf(List.of("9:memory:/a", "8:blkio:/some/group")))
+        assertThat(Throttle.groupOf("blkio", List.of("9:memory:/a", "8:blkio:/some/group")))
                 .isEqualTo("some/group");
-        assertThat(Throttle.groupOf(List.of("8:cpu,blkio:/"))).isEmpty();
-        assertThat(Throttle.groupOf(List.of("0::/unified"))).isEmpty();
+        assertThat(Throttle.groupOf("blkio", List.of("8:cpu,blkio:/"))).isEmpty();
+        assertThat(Throttle.groupOf("blkio", List.of("0::/unified"))).isEmpty();
     }
 }

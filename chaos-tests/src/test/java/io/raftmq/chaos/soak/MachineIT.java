@@ -1,5 +1,6 @@
 package io.raftmq.chaos.soak;
 
+import static io.raftmq.chaos.nemesis.FaultKind.CPU_SLOW_ALL;
 import static io.raftmq.chaos.nemesis.FaultKind.DISK_ERROR;
 import static io.raftmq.chaos.nemesis.FaultKind.DISK_FULL;
 import static io.raftmq.chaos.nemesis.FaultKind.DISK_SLOW;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Power cuts of all nodes at once, and disks that are full, broken, stalled and slow, below real processes that take messages in.
+ * Power cuts of all nodes at once, throttled CPUs, and disks that are full, broken, stalled and slow, below real processes that take messages in.
  * They take root, loop devices and a few programs: where those are missing it is left out, and says why.
  */
 class MachineIT {
@@ -33,11 +34,11 @@ class MachineIT {
     private static final SharedSchedule DISKS = new SharedSchedule(
             "disks",
             3,
-            List.of(DISK_FULL, DISK_ERROR, DISK_STALL, DISK_SLOW),
+            List.of(DISK_FULL, DISK_ERROR, DISK_STALL, DISK_SLOW, CPU_SLOW_ALL),
             List.of(WorkloadKind.LOG),
-            Integer.getInteger("chaos.disks.faults", 8),
+            Integer.getInteger("chaos.disks.faults", 10),
             1,
-            Duration.ofMinutes(Integer.getInteger("chaos.disks.minutes", 4)));
+            Duration.ofMinutes(Integer.getInteger("chaos.disks.minutes", 5)));
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -50,7 +51,7 @@ class MachineIT {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.DAYS)
-    void aDiskThatIsFullBrokenStalledOrSlowLosesNothing() throws IOException {
+    void failingDisksAndThrottledCpusLoseNothing() throws IOException {
         DISKS.holds(directory);
     }
 }
