@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import java.net.InetAddress;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -124,7 +125,7 @@ class ResponseBudgetTest {
         String receive = "{\"topic\":\"unread\",\"wait\":\"50s\",\"lease\":\"10m\"}";
         try (Socket stalled = new Socket()) {
             stalled.setReceiveBufferSize(4_096);
-            stalled.connect(new InetSocketAddress("127.0.0.1", PORTS.get(0).http()));
+            stalled.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), PORTS.get(0).http()));
             String head =
                     "POST /api/v1/groups/stalled/receive HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n";
             stalled.getOutputStream()

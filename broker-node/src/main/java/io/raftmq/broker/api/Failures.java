@@ -28,7 +28,7 @@ public final class Failures {
                 .build();
     }
 
-    /** @param neededBytes the stored size of the messages that were not sent; 0 if the reader has waited for them in vain */
+    /** A read without memory. {@code neededBytes} is the stored size of its messages, or 0 once it has waited in vain. */
     public static Failure noResponseMemory(long neededBytes) {
         return of(
                         ErrorCode.BUSY,

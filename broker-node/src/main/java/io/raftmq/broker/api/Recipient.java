@@ -25,7 +25,7 @@ public final class Recipient {
 
     private record Unsent(long bytes, int sinceSecond) {}
 
-    /** @param copies see {@link ReservedMemory#copies} */
+    /** For {@code copies} see {@link ReservedMemory#copies}. */
     public Recipient(ResponseMemory budget, int copies) {
         this.budget = budget;
         this.copies = copies;

@@ -40,7 +40,7 @@ final class StalledReaderCloser extends ChannelOutboundHandlerAdapter {
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         written += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
-        ctx.write(message, promise);
+        var unused = ctx.write(message, promise);
     }
 
     private void tick(ChannelHandlerContext ctx) {
@@ -55,7 +55,7 @@ final class StalledReaderCloser extends ChannelOutboundHandlerAdapter {
                     "closing the connection from {}: it is not reading its responses, and others are waiting for"
                             + " net.max-response-memory",
                     channel.remoteAddress());
-            ctx.close();
+            var unused = ctx.close();
         }
         sentBefore = sent;
     }

@@ -281,7 +281,7 @@ public final class PartitionLeader {
         return receive.decide(request, sifting, bytes -> true, nowMs);
     }
 
-    /** @param memory is given the stored size of the batches that are about to be leased; if it refuses, nothing is leased */
+    /** Leases nothing unless {@code memory} accepts the stored size of the batches. */
     public Decision<Received> decideReceive(
             ReceiveRequest request, @Nullable Sifting sifting, LongPredicate memory, long nowMs) {
         return receive.decide(request, sifting, memory, nowMs);

@@ -89,7 +89,7 @@ public final class InProcessClients implements AutoCloseable {
         return open(user, address, open, figuresOnly, null);
     }
 
-    /** @param memory counts the messages that the client reads; the caller closes it */
+    /** A client whose reads count in {@code memory}, which the caller closes. */
     public UserClient open(
             @Nullable Principal user,
             InetAddress address,
