@@ -1,6 +1,5 @@
 package io.raftmq.broker;
 
-import java.net.InetAddress;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +16,7 @@ import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.TopicSettings;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -125,7 +125,8 @@ class ResponseBudgetTest {
         String receive = "{\"topic\":\"unread\",\"wait\":\"50s\",\"lease\":\"10m\"}";
         try (Socket stalled = new Socket()) {
             stalled.setReceiveBufferSize(4_096);
-            stalled.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), PORTS.get(0).http()));
+            stalled.connect(new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), PORTS.get(0).http()));
             String head =
                     "POST /api/v1/groups/stalled/receive HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n";
             stalled.getOutputStream()

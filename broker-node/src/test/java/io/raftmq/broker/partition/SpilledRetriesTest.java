@@ -113,6 +113,8 @@ class SpilledRetriesTest {
         p.now += BACKOFF_MS;
         assertThat(offsets(receive(6))).containsExactly(0L, 2L, 4L, 200L, 201L, 202L);
         for (long offset : new long[] {6, 203, 8, 204}) {
+            // A receive without memory leases nothing, and takes no turn.
+            p.leader.decideReceive(p.receiveRequest(1).build(), null, bytes -> false, p.now);
             assertThat(offsets(receive(1))).containsExactly(offset);
         }
     }

@@ -167,6 +167,7 @@ final class ReceiveDecider {
         DueFilter filter = sifting == null
                 ? null
                 : new DueFilter(sifting, places, group, room(group).isBelow(DROP_RETIRED_PERCENT));
+        boolean newNext = spills.isNewMessageNext(group);
         DuePlan due = new DuePlan(places, queue, delivery, budget, filter);
         if (!failures.sweep(group, time)) {
             boolean newToo = !request.getWatch()
@@ -212,6 +213,7 @@ final class ReceiveDecider {
             return answer(Received.ON_OFFER, waitFor);
         }
         if (budget.bytesLeft() < maxBytes && !memory.test(maxBytes - budget.bytesLeft())) {
+            spills.restoreTurn(group, newNext);
             return answer(Received.ON_OFFER, waitFor);
         }
         String holder = LeaseHolder.name(request.getMember(), request.getTerms(), EntryFormat.MAX_MEMBER_BYTES);

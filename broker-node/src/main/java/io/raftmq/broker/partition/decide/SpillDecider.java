@@ -108,6 +108,19 @@ final class SpillDecider {
         return share;
     }
 
+    boolean isNewMessageNext(ConsumerGroup group) {
+        return newMessageNext.contains(group.number());
+    }
+
+    /** Undoes the turn that {@link #dueShare} took for a receive that will be repeated. */
+    void restoreTurn(ConsumerGroup group, boolean newNext) {
+        if (newNext) {
+            newMessageNext.add(group.number());
+        } else {
+            newMessageNext.remove(group.number());
+        }
+    }
+
     /** Takes the next step of unpinning what resets and deletions have discarded. */
     void releaseDiscarded(long time) {
         if (pipeline.view().spillRows.hasDiscarded() && isAllowed()) {
