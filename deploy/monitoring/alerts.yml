@@ -274,6 +274,15 @@ groups:
             Its heap is probably nearly full, and a node that runs out of heap exits. Restart it with a larger heap. See
             docs/operations/deploy.md#jvm-options.
 
+      - alert: RaftmqLimitNearlyReached
+        expr: max by (job, limit) (raftmq_limit_used / raftmq_limit_max) >= 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The limit {{ $labels.limit }} is {{ $value | humanizePercentage }} used
+          description: >-
+            Run `raftmq doctor`, which names the node, partition, group or address and says what to do. See docs/reference/limits.md.
+
       - alert: RaftmqOpenFiles
         expr: process_files_open_files{job=~"raftmq.*"} / process_files_max_files > 0.8
         for: 5m

@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.metrics.LimitSources;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.SecretResealer;
@@ -269,7 +270,7 @@ final class NodeAssembly {
         });
         Quotas quotas = new Quotas(() -> meta.image().quotas(), System::nanoTime);
         Stats stats = closing.add(new Stats(new StatsSources(
-                config, meta::image, store, partitions, quarantine, disk, pressure, counters, network.links())));
+                config, settings, meta::image, store, partitions, quarantine, disk, pressure, counters, network.links())));
         stats.countConnections("native", () -> network.server().clients().size());
         return new Hosting(
                 agent,
@@ -341,7 +342,7 @@ final class NodeAssembly {
             settings.withCurrent(
                     now -> store.scrubber().schedule(config.storage().scrubInterval(), now.number(Setting.SCRUB_RATE)));
         }
-        BrokerApi api = new RoutedApi(
+        RoutedApi api = new RoutedApi(
                 config.nodeId(),
                 dispatcher,
                 network.links(),
@@ -350,7 +351,10 @@ final class NodeAssembly {
                 network.server().counters().apis(),
                 storage.meta()::image,
                 partitions::leaderHeard);
-        GatewayPeers peers = new GatewayPeers(network.links(), api::image);
+        LimitSources limits = hosting.services().counters().limits();
+limits.add(storage.meta()::measure); limits.add(api::measure);
+limits.add(network.server()::measure);
+GatewayPeers peers = new GatewayPeers(network.links(), api::image);
         GatewayServices services = new GatewayServices(
                 config,
                 api,
@@ -366,7 +370,7 @@ final class NodeAssembly {
         List<Supplier<List<ClientInfo>>> clients = new ArrayList<>(List.of(network.server()::clients));
         for (FrontEnd<?> front : frontEnds) {
             front.create(services, peers, checks);
-            clients.add(front::clients);
+            clients.add(front::clients); limits.add(usage -> front.running().ifPresent(gateway -> gateway.measure(usage)));
         }
         AuditLog audit =
                 closing.add(new AuditLog(config.nodeId(), config.dataDir().resolve("audit"), api::image));

@@ -13,6 +13,7 @@ public final class LiveSettings {
     private static final Logger LOG = LoggerFactory.getLogger(LiveSettings.class);
 
     private final BrokerConfig config;
+private final ScaledDefaults machine;
     private final boolean allowsOverrides;
     private final List<Consumer<SettingsInForce>> listeners = new ArrayList<>();
     private List<ConfigOverride> overrides = List.of();
@@ -21,7 +22,7 @@ public final class LiveSettings {
     private volatile SettingsInForce current;
 
     public LiveSettings(BrokerConfig config) {
-        this.config = config;
+        this.config = config; machine = ScaledDefaults.of(config);
         allowsOverrides = config.startupValues().allowsOverrides();
         current = trial(List.of());
     }
@@ -32,7 +33,7 @@ public final class LiveSettings {
 
     /** What would be in force with these overrides. */
     public SettingsInForce trial(List<ConfigOverride> proposed) {
-        return new SettingsInForce(config, allowsOverrides ? proposed : List.of());
+        return new SettingsInForce(config, machine, allowsOverrides ? proposed : List.of());
     }
 
     /** Calls the listener now and after each change. It must not block. */

@@ -176,9 +176,7 @@ public enum Setting {
             "open",
             "Who may read /metrics and /status: open (anyone); login (observers and administrators)."),
     HTTP_MAX_CONNECTIONS(
-            "http.max-connections",
-            ValueKind.INTEGER,
-            "1024",
+            "http.max-connections", ValueKind.INTEGER, "4096",
             16,
             100_000,
             "Open HTTP connections. At the limit, the one that has been idle or slow for longest is closed. Three"
@@ -351,7 +349,7 @@ public enum Setting {
             "8MiB",
             BrokerConfig.Storage.LEAST_SCRUB_RATE,
             Long.MAX_VALUE,
-            "Maximum read rate of a scrub, in bytes per second."),
+            "Maximum read rate of a scrub, in bytes per second. Unless set, a running node raises it to read its whole disk in a day, up to 128MiB."),
     DISK_TRIM_PERCENT(
             "disk.trim.percent",
             ValueKind.INTEGER,
@@ -416,14 +414,14 @@ public enum Setting {
             "4096",
             1,
             1_000_000,
-            "Maximum number of open client connections."),
+            "Maximum number of open client connections. Unless set, a running node raises it to one per 64 KiB of heap, up to half of its file descriptors."),
     NET_MAX_CONNECTIONS_PER_ADDRESS(
             "net.max-connections-per-address",
             ValueKind.INTEGER,
             "1024",
             1,
             1_000_000,
-            "Maximum number of open client connections from one address."),
+            "Maximum number of open client connections from one address. Unless set, a running node raises it to three quarters of net.max-connections."),
     NET_IDLE_CLOSE(
             "net.idle-close",
             ValueKind.DURATION,
@@ -500,12 +498,10 @@ public enum Setting {
                     + " percentage. The delay is at most a quarter of the time in which the same number of"
                     + " messages is produced. 100: no throttling."),
     PARTITION_PARKED_POLLS(
-            "partition.parked-polls",
-            ValueKind.INTEGER,
-            "4096",
+            "partition.parked-polls", ValueKind.INTEGER, "16384",
             1,
             1_000_000,
-            "Maximum waiting long polls per partition; further polls return immediately."),
+            "Maximum waiting long polls per partition. Beyond it, polls of the group that has the most return immediately."),
     RETENTION_CHECK(
             "retention.check",
             ValueKind.DURATION,

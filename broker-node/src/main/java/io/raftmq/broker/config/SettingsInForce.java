@@ -20,7 +20,7 @@ public final class SettingsInForce {
     private final List<String> problems = new ArrayList<>();
 
     /** An override that is not valid on this node is left out, so that none can keep the node from running. */
-    SettingsInForce(BrokerConfig config, List<ConfigOverride> overrides) {
+    SettingsInForce(BrokerConfig config, ScaledDefaults machine, List<ConfigOverride> overrides) {
         Map<String, ConfigEntry> startup = config.startupValues().entries(config);
         entries = new LinkedHashMap<>(startup);
         overrides.stream()
@@ -29,7 +29,10 @@ public final class SettingsInForce {
         overrides.stream()
                 .filter(each -> each.getNodeId() == config.nodeId())
                 .forEach(each -> lay(each, ConfigOrigin.ORIGIN_NODE_OVERRIDE));
-        long trim = number(Setting.DISK_TRIM_PERCENT);
+        raiseDefault(Setting.NET_MAX_CONNECTIONS, machine.connections());
+raiseDefault(Setting.NET_MAX_CONNECTIONS_PER_ADDRESS, ScaledDefaults.connectionsPerAddress(number(Setting.NET_MAX_CONNECTIONS)));
+raiseDefault(Setting.SCRUB_RATE, machine.scrubRate());
+long trim = number(Setting.DISK_TRIM_PERCENT);
         long refuse = number(Setting.DISK_REFUSE_PERCENT);
         if (refuse < trim && !overrides.isEmpty()) {
             problems.add("disk.refuse.percent (" + refuse + ") must not be below disk.trim.percent (" + trim + ")");
@@ -39,7 +42,15 @@ public final class SettingsInForce {
         }
     }
 
-    private void lay(ConfigOverride override, ConfigOrigin origin) {
+    private void raiseDefault(Setting setting, long value) {
+ConfigEntry entry = Objects.requireNonNull(entries.get(setting.key()));
+if (entry.getOrigin() == ConfigOrigin.ORIGIN_DEFAULT && value > number(setting)) {
+String text = setting.kind().text(Math.min(value, setting.max()));
+entries.put(setting.key(), entry.toBuilder().setValue(text).build());
+}
+}
+
+private void lay(ConfigOverride override, ConfigOrigin origin) {
         try {
             entries.put(
                     override.getKey(),

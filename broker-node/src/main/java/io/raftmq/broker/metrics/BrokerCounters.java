@@ -32,13 +32,16 @@ public final class BrokerCounters {
 
     private final HiddenRefusals refusals = new HiddenRefusals();
     private final Elections elections = new Elections();
+private final LimitSources limits = new LimitSources();
     private final Map<GroupId, PartitionCounters> partitions = new ConcurrentHashMap<>();
 
     public HiddenRefusals refusals() {
         return refusals;
     }
 
-    public Elections elections() {
+    public LimitSources limits() { return limits; }
+
+public Elections elections() {
         return elections;
     }
 

@@ -1,5 +1,7 @@
 package io.raftmq.broker.net;
 
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.access.ClientNetwork;
 import java.net.InetAddress;
 import java.util.HashMap;
@@ -31,7 +33,7 @@ final class ConnectionLimits {
     synchronized Admission admit(InetAddress address, Predicate<InetAddress> isNode) {
         if (open >= most || (open >= most - most / PART_FOR_NODES && !isNode.test(address))) {
             return new Admission(
-                    false, "the node has reached its limit of " + most + " open connections; close unused clients");
+                    false, "the node has reached its limit of " + most + " open connections; close unused clients, or raise net.max-connections");
         }
         int fromThere = byAddress.getOrDefault(address, 0);
         InetAddress network = ClientNetwork.of(address);
@@ -42,7 +44,7 @@ final class ConnectionLimits {
                     false,
                     mostPerAddress + " connections are open from this address"
                             + (network.equals(address) ? "" : "'s /64 network")
-                            + ", which is the limit; close unused clients");
+                            + ", which is the limit; close unused clients, or raise net.max-connections-per-address");
         }
         open++;
         byAddress.put(address, fromThere + 1);
@@ -57,7 +59,13 @@ final class ConnectionLimits {
         byNetwork.computeIfPresent(ClientNetwork.of(address), (key, count) -> count > 1 ? count - 1 : null);
     }
 
-    synchronized int open() {
+    synchronized void measure(LimitUsage usage) {
+usage.add(Limit.CONNECTIONS, open, most - most / PART_FOR_NODES);
+byNetwork.forEach((network, count) -> usage.add(Limit.ADDRESS_CONNECTIONS, count, mostPerAddress,
+() -> "address " + network.getHostAddress() + (byAddress.containsKey(network) ? "" : "/64")));
+}
+
+synchronized int open() {
         return open;
     }
 

@@ -1,5 +1,7 @@
 package io.raftmq.broker.net;
 
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -142,7 +144,9 @@ public final class WireServer implements AutoCloseable {
         limits.change(total, perAddress);
     }
 
-    /** Connections open now. */
+    public void measure(LimitUsage usage) { limits.measure(usage); usage.add(Limit.REQUEST_MEMORY, memory.used(), memory.bound()); usage.add(Limit.RESPONSE_MEMORY, responses().used(), responses().limit()); }
+
+/** Connections open now. */
     public int openConnections() {
         return limits.open();
     }

@@ -46,7 +46,8 @@ public final class Checks {
         new PartitionChecks(checks.up, checks.reports).run(metadata, checks.findings);
         SpaceChecks.checkDeletions(checks.reports, nowMs, checks.findings);
         RefusalChecks.run(checks.reports, checks.findings);
-        checks.checkVersions();
+        LimitChecks.run(checks.reports, checks.findings);
+checks.checkVersions();
         int partitions = metadata.getTopicsList().stream()
                 .mapToInt(TopicInfo::getPartitionsCount)
                 .sum();

@@ -70,7 +70,7 @@ public final class FeatureLevel {
     /** From here on deleting a group also deletes its retry topic. */
     public static final int RETRY_TOPIC_DELETION = 4;
 
-    /** From here on partitions count what became of each group's messages: its ledger. */
+    /** From here on partitions count what became of each group's messages: its ledger. Large partitions also keep more trace events. */
     public static final int LEDGERS = 4;
 
     /** From here on unused groups leave memory, so a partition can have any number, and their drained retry topics are deleted. */

@@ -1,5 +1,6 @@
 package io.raftmq.meta.runtime;
 
+import io.raftmq.meta.limit.LimitUsage;
 import com.google.protobuf.Message;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
@@ -37,6 +38,8 @@ final class MetadataNode implements MetadataService {
     /** A commit that takes so long waits for this node's disk: the others have done without it, or there is no majority. */
     private static final long STUCK_MS = 3_000;
 
+private static final long MEASURE_MS = 2_000;
+
     private final MetadataOptions options;
     private final LongSupplier clock;
     private final FaultHandler faults;
@@ -50,6 +53,8 @@ final class MetadataNode implements MetadataService {
     private volatile boolean closed;
     private boolean broken;
     private long lastTick;
+private long lastMeasured;
+private volatile List<LimitUsage.Use> limitUses = List.of();
 
     private MetadataNode(
             MetadataOptions options, LongSupplier clock, FaultHandler faults, MetadataLoop loop, RaftGroup group) {
@@ -62,7 +67,7 @@ final class MetadataNode implements MetadataService {
         decider = new Decider(millis(options.heartbeat()), millis(options.memberSession()), options.supportedLevel());
         keeper = new MetaGroupKeeper(group);
         open = new OpenRequests(options.maxWaiting());
-        lastTick = clock.getAsLong();
+        lastTick = clock.getAsLong(); lastMeasured = lastTick;
     }
 
     static MetadataNode start(GroupStarter starter, MetadataOptions options, LongSupplier clock, FaultHandler faults) {
@@ -127,7 +132,9 @@ final class MetadataNode implements MetadataService {
         return future;
     }
 
-    @Override
+    @Override public void measure(LimitUsage usage) { usage.addAll(limitUses); }
+
+@Override
     public boolean isLeader() {
         return leader != null;
     }
@@ -209,7 +216,7 @@ final class MetadataNode implements MetadataService {
         MetadataLeader leading = leader;
         if (leading != null) {
             LOG.info("{}: node {} no longer leads the metadata group", group.id(), options.nodeId());
-            leader = null;
+            leader = null; limitUses = List.of();
             leading.stop();
         }
     }
@@ -241,7 +248,8 @@ final class MetadataNode implements MetadataService {
         }
         leading.propose((image, memory) -> {
             memory.takeNotices().forEach(line -> LOG.info("{}", line));
-            return Upkeep.due(image, memory, group.membership(), clock.getAsLong());
+            if (now - lastMeasured >= MEASURE_MS) { lastMeasured = now; limitUses = memory.limitUses(image); }
+return Upkeep.due(image, memory, group.membership(), clock.getAsLong());
         });
         keeper.tick(image(), now);
     }

@@ -1,5 +1,6 @@
 package io.raftmq.meta.runtime;
 
+import io.raftmq.meta.limit.LimitUsage;
 import com.google.protobuf.Message;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.meta.model.MetaException;
@@ -59,7 +60,10 @@ public interface MetadataService extends AutoCloseable {
      */
     <Q extends Message> CompletableFuture<Message> submit(ApiKey<Q, ?> api, Q request);
 
-    /** Whether this node leads the metadata group. */
+    /** Adds the limits that only the leader can measure, as of a few seconds ago. */
+default void measure(LimitUsage usage) {}
+
+/** Whether this node leads the metadata group. */
     boolean isLeader();
 
     /** The metadata group's leader, as far as this node knows. */

@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.SystemTopic;
@@ -134,7 +135,12 @@ final class Bounds {
         check(count <= max, count + " " + what + "; at most " + max + " are allowed");
     }
 
-    static void check(boolean holds, String otherwise) {
+    /** The same with the limit's advice. */
+static void atMost(String what, int count, int max, Limit limit) {
+if (count > max) { throw invalid(count + " " + what + "; at most " + max + " are allowed. " + limit.advice()); }
+}
+
+static void check(boolean holds, String otherwise) {
         if (!holds) {
             throw invalid(otherwise);
         }

@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.model.SubscriptionSets;
 import io.raftmq.client.wire.proto.ClassicMembers;
 import io.raftmq.client.wire.proto.ClassicSubscription;
 import io.raftmq.client.wire.proto.GroupMode;
@@ -115,7 +116,7 @@ final class ClassicGroupRules {
         Bounds.atMost(
                 "filters",
                 members.getFiltersCount(),
-                Bounds.MAX_SUBSCRIPTIONS * SubscriptionChange.MAX_FILTERS_PER_TOPIC);
+                Bounds.MAX_SUBSCRIPTIONS * SubscriptionSets.MAX_FILTERS_PER_TOPIC);
         Bounds.atMost("conflicts", members.getConflictsCount(), MAX_CONFLICTS);
         members.getConflictsList()
                 .forEach(text -> Bounds.atMost("characters in a conflict", text.length(), MAX_CONFLICT_CHARS));

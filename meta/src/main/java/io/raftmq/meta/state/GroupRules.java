@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
@@ -60,7 +61,7 @@ final class GroupRules {
         SortedMap<String, String> wanted = subscriptions(request, image);
         SortedSet<String> others = memory.members().live(name, now);
         others.remove(member);
-        Bounds.atMost("members of group " + name, others.size() + 1, Bounds.MAX_MEMBERS_PER_GROUP);
+        Bounds.atMost("members of group " + name, others.size() + 1, Bounds.MAX_MEMBERS_PER_GROUP, Limit.MEMBERS);
         Bounds.check(
                 request.getMode() != GroupMode.BROADCAST || others.size() < Bounds.MAX_BROADCAST_MEMBERS,
                 "broadcast group " + name + " has " + others.size()

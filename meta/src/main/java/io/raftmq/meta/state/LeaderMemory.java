@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.MetadataImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,14 @@ public final class LeaderMemory {
         }
     }
 
-    /** The lines for the log since the last call. */
+    /** The groups with the most members. */
+public List<LimitUsage.Use> limitUses(MetadataImage image) {
+LimitUsage usage = new LimitUsage();
+members.measure(image, usage);
+return usage.uses();
+}
+
+/** The lines for the log since the last call. */
     public List<String> takeNotices() {
         List<String> taken = List.copyOf(notices);
         notices.clear();

@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterConfigRequest;
 import io.raftmq.client.wire.proto.AlterConfigResponse;
@@ -15,7 +16,7 @@ import java.util.List;
 
 /** Decides about overrides of node settings. Their meaning is checked by the nodes, before the request gets here. */
 final class OverrideRules {
-    private static final int MAX_OVERRIDES = 1_000;
+    static final int MAX_OVERRIDES = 1_000;
     private static final int RETRY_MS = 50;
 
     private OverrideRules() {}
@@ -44,7 +45,7 @@ final class OverrideRules {
         if (!records.isEmpty() && !request.getCheckedAgainstList().equals(OverrideValues.wire(image))) {
             throw MetaException.later(ErrorCode.BUSY, "another setting was changed at the same time; retry", RETRY_MS);
         }
-        Bounds.atMost("overrides", Changes.preview(image, records).overrides().size(), MAX_OVERRIDES);
+        Bounds.atMost("overrides", Changes.preview(image, records).overrides().size(), MAX_OVERRIDES, Limit.OVERRIDES);
         return new Decision(records, after -> AlterConfigResponse.getDefaultInstance());
     }
 }

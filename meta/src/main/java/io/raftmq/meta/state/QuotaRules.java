@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterQuotaRequest;
 import io.raftmq.client.wire.proto.AlterQuotaResponse;
@@ -49,7 +50,7 @@ final class QuotaRules {
             return Decision.unchanged(done);
         }
         if (now == null) {
-            Bounds.atMost("quotas", image.quotas().size() + 1, Bounds.MAX_QUOTAS);
+            Bounds.atMost("quotas", image.quotas().size() + 1, Bounds.MAX_QUOTAS, Limit.QUOTAS);
         }
         return Decision.one(MetaRecord.newBuilder().setQuotaChanged(QuotaValues.of(wanted)), done);
     }

@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ListenerInfo;
 import io.raftmq.client.wire.proto.NodeInfo;
@@ -43,7 +44,7 @@ final class Registration {
 
         Optional<Node> known = image.node(info.getId());
         if (known.isEmpty()) {
-            Bounds.atMost("nodes", image.nodes().size() + 1, Bounds.MAX_NODES);
+            Bounds.atMost("nodes", image.nodes().size() + 1, Bounds.MAX_NODES, Limit.NODES);
         }
         known.ifPresent(node -> checkNotRunning(node, directory, liveness, now));
         Node node = new Node(

@@ -35,7 +35,7 @@ final class StandbyRules {
         if (sets.entries().size() > SubscriptionChange.MAX_SETS
                 || shared.stream()
                         .anyMatch(each ->
-                                sets.filtersOf(each.topic()).size() > SubscriptionChange.MAX_FILTERS_PER_TOPIC)) {
+                                sets.filtersOf(each.topic()).size() > SubscriptionSets.MAX_FILTERS_PER_TOPIC)) {
             throw refusal;
         }
         memory.members().use(known.name(), now).touch(shared, now);

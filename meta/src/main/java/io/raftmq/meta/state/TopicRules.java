@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.limit.Limit;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
@@ -52,7 +53,7 @@ final class TopicRules {
         if (there != null) {
             throw new MetaException(ErrorCode.TOPIC_EXISTS, "topic " + name + " already exists");
         }
-        Bounds.atMost("topics", image.topics().size() + 1, Bounds.MAX_TOPICS);
+        Bounds.atMost("topics", image.topics().size() + 1, Bounds.MAX_TOPICS, Limit.TOPICS);
         int partitions = request.getPartitions() == 0 ? image.settings().defaultPartitions() : request.getPartitions();
         checkPartitions(partitions, partitions, image);
         Placer placer = new Placer(image, reports);
@@ -168,7 +169,7 @@ final class TopicRules {
 
     private static void checkPartitions(int inTopic, int more, MetadataImage image) {
         Bounds.range("partitions", inTopic, 1, Bounds.MAX_PARTITIONS_PER_TOPIC);
-        Bounds.atMost("partitions in the cluster", image.partitions().size() + more, Bounds.MAX_PARTITIONS);
+        Bounds.atMost("partitions in the cluster", image.partitions().size() + more, Bounds.MAX_PARTITIONS, Limit.PARTITIONS);
     }
 
     private static MetaException notYet(List<Integer> awaited) {

@@ -1,5 +1,6 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.limit.Limit;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterUserRequest;
@@ -87,7 +88,7 @@ final class UserRules {
             throw new MetaException(ErrorCode.USER_EXISTS, "user " + request.getName() + " already exists");
         }
         if (now == null) {
-            Bounds.atMost("users", image.users().size() + 1, Bounds.MAX_USERS);
+            Bounds.atMost("users", image.users().size() + 1, Bounds.MAX_USERS, Limit.USERS);
         }
         return fresh;
     }
@@ -112,10 +113,8 @@ final class UserRules {
                 names("group", before.groups(), more.getGroupsList(), less.getGroupsList()),
                 sealedSecret(before, request),
                 request.hasObserver() ? request.getObserver() : before.observer());
-        int grants = user.send().patterns().size()
-                + user.receive().patterns().size()
-                + user.groups().patterns().size();
-        Bounds.atMost("grants", grants, Bounds.MAX_GRANTS_PER_USER);
+        
+        Bounds.atMost("grants", grants(user), Bounds.MAX_GRANTS_PER_USER, Limit.GRANTS);
         return user;
     }
 
@@ -170,4 +169,8 @@ final class UserRules {
                         .addAllGroups(user.groups().patterns()))
                 .build();
     }
+
+static int grants(User user) { return user.send().patterns().size()
+                + user.receive().patterns().size()
+                + user.groups().patterns().size(); }
 }

@@ -1,5 +1,7 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import static io.raftmq.meta.state.Refusals.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -169,9 +171,21 @@ class SubscriptionChangeTest {
         assertThat(group().revision()).isEqualTo(1);
     }
 
-    @Test
+    @Test void filtersAndMembersAreMeasuredAgainstTheirLimits() {
+ImageUsage metadata = new ImageUsage();
+for (int i = 1; i <= 20; i++) {
+join("m" + i, "t=f" + i);
+metadata.measure(world.image, new LimitUsage());
+}
+LimitUsage usage = new LimitUsage();
+metadata.measure(world.image, usage);
+assertThat(usage.uses()).contains(new LimitUsage.Use(Limit.FILTERS, 20, 64, "group g on topic t"));
+assertThat(world.memory.limitUses(world.image)).containsExactly(new LimitUsage.Use(Limit.MEMBERS, 20, 10_000, "group g"));
+}
+
+@Test
     void onlyUnusedFiltersMakeRoomForAnother() {
-        IntStream.range(0, SubscriptionChange.MAX_FILTERS_PER_TOPIC).forEach(i -> join("m" + i, "t=f" + i));
+        IntStream.range(0, SubscriptionSets.MAX_FILTERS_PER_TOPIC).forEach(i -> join("m" + i, "t=f" + i));
         refused(ErrorCode.SUBSCRIPTION_CONFLICT, () -> join("more", "t=x"));
         leave("m3");
         join("more", "t=x");

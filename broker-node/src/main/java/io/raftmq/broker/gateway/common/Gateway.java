@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.common;
 
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.client.wire.proto.ClientInfo;
 import java.io.IOException;
 import java.util.List;
@@ -13,4 +14,7 @@ public interface Gateway extends AutoCloseable {
 
     /** Open connections. */
     int connections();
+
+/** Adds the gateway's own limits. Called on any thread. */
+default void measure(LimitUsage usage) {}
 }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting;
 
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.config.Setting;
@@ -110,7 +111,9 @@ public final class RemotingGateway implements Gateway {
         UnsupportedRequests.register(table);
     }
 
-    /** Returns the advertised port. */
+    @Override public void measure(LimitUsage usage) { clients.measure(usage); }
+
+/** Returns the advertised port. */
     private int listen(GatewayServices node, CommandDispatcher dispatcher, Listener of, boolean nameServer)
             throws IOException {
         RemotingProtocol protocol =

@@ -1,5 +1,6 @@
 package io.raftmq.broker.monitor.stats;
 
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.metrics.PartitionCounters;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
@@ -60,7 +61,12 @@ final class LedPartitions {
         return states.stream().map(state -> complete(state, image)).toList();
     }
 
-    TrafficReport.Builder traffic(TrafficRequest request) {
+    /** Adds the partitions' limits, from what {@link #collect} has read. */
+void measure(MetadataImage image, LimitUsage usage) {
+readers.forEach((id, reader) -> image.topic(id.topicUid()).ifPresent(topic -> reader.measure(topic.name(), image.featureLevel(), usage)));
+}
+
+TrafficReport.Builder traffic(TrafficRequest request) {
         countTraffic(id -> request.getTopicUid() == 0 || id.topicUid() == request.getTopicUid());
         return meter.report(request, System.currentTimeMillis());
     }

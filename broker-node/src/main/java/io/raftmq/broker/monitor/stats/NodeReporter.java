@@ -35,6 +35,7 @@ final class NodeReporter {
     private final LedPartitions partitions;
     private final Certificates certificates;
     private final HostProbe host;
+private final LimitSampler limits;
     private final Map<String, IntSupplier> connections;
     private final long startedMs = System.currentTimeMillis();
     private final long startedNanos = System.nanoTime();
@@ -48,14 +49,14 @@ final class NodeReporter {
         this.node = node;
         this.connections = connections;
         host = new HostProbe(node.store().logWrites(), startedNanos);
-        this.partitions = partitions;
+        this.partitions = partitions; limits = new LimitSampler(node, partitions);
     }
 
     NodeReport report() {
         MetadataImage image = node.image().get();
         NodeReport.Builder report = NodeReport.newBuilder();
         report.addAllPartitions(partitions.collect(image));
-        addDisk(report);
+        addDisk(report); report.addAllLimits(limits.sample(image, report.getLogBytes() + report.getStateBytes()));
         report.getDiskBuilder().addAllEarlyDeletions(SpaceLosses.of(report.getPartitionsList(), image));
         Runtime jvm = Runtime.getRuntime();
         report.setNodeId(node.config().nodeId())

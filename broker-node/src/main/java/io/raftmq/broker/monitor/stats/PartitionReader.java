@@ -1,5 +1,9 @@
 package io.raftmq.broker.monitor.stats;
 
+import io.raftmq.broker.partition.decide.StateUsage;
+import java.util.List;
+import java.util.function.Supplier;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -48,7 +52,7 @@ final class PartitionReader {
             LedPartition state,
             PartitionSample traffic,
             boolean hasRetries,
-            Map<Long, Long> storeTimes) {}
+            Map<Long, Long> storeTimes, List<LimitUsage.Use> limits) {}
 
     PartitionReader(PartitionRuntime partition, TrafficMeter meter) {
         this.meter = meter;
@@ -86,7 +90,20 @@ final class PartitionReader {
         return known == null || stuck ? null : known.state();
     }
 
-    /** Passes the last reading to the traffic meter. */
+    void measure(String topic, int featureLevel, LimitUsage usage) {
+Supplier<String> name = () -> "partition " + topic + "/" + partition.id().partition();
+partition.measure(usage, name);
+Reading known = last;
+if (known == null) { return; }
+for (LimitUsage.Use use : known.limits()) {
+// An idle partition is not read again when the level rises.
+if (StateUsage.applies(use.limit(), featureLevel)) {
+usage.add(use.limit(), use.used(), use.max(), () -> use.subject().isEmpty() ? name.get() : use.subject() + " in " + name.get());
+}
+}
+}
+
+/** Passes the last reading to the traffic meter. */
     void countTraffic() {
         Reading known = last;
         if (known != null) {
@@ -155,7 +172,7 @@ final class PartitionReader {
                         state.getOldestStoreTimeMs(),
                         state.getPendingTimers(),
                         Map.copyOf(positions));
-                last = new Reading(appliedIndex, state.build(), traffic, hasRetries, storeTimes);
+                last = new Reading(appliedIndex, state.build(), traffic, hasRetries, storeTimes, StateUsage.of(leader.leader()));
                 done.complete(true);
             }
         }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.monitor.stats;
 
+import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
@@ -13,7 +14,7 @@ import java.util.function.Supplier;
 
 /** The parts of a node that statistics are read from. */
 public record StatsSources(
-        BrokerConfig config,
+        BrokerConfig config, LiveSettings settings,
         Supplier<MetadataImage> image,
         RaftStore store,
         Partitions partitions,

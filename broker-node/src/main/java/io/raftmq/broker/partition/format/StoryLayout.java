@@ -28,15 +28,18 @@ import org.jspecify.annotations.Nullable;
  * 47 heldId(8)                                         how timers ended ({@link TimerEnd})
  * </pre>
  *
- * <p>Events are counted, and every {@value #GENERATION} of them are a generation. When one begins, the last but one is let
- * go of by one range deletion: so at least that many of the partition's last events are there, and no more than twice as
- * many. An event lies under one key for each block of {@value #BLOCK} offsets it touches, so a message's events are found
+ * <p>Events are counted, and every {@value #GENERATION} of them are a generation. When one begins, one range deletion
+ * drops the old ones. One full generation stays, or more in a large partition.
+ * An event lies under one key for each block of {@value #BLOCK} offsets it touches, so a message's events are found
  * by one short scan a generation.
  */
 public final class StoryLayout {
     public static final int GENERATION = 1 << 16;
     public static final int BLOCK = 1 << 8;
     static final int MOST_EVENTS = 200;
+/** Retained messages for each generation that is kept, so that the history stays a small share of the disk. */
+static final long BYTES_PER_GENERATION = 64 << 20;
+static final int MAX_GENERATIONS = 32;
 
     private static final byte FAILURE = 0x41;
     private static final byte EVENT = 0x42;
@@ -47,10 +50,12 @@ public final class StoryLayout {
 
     private StoryLayout() {}
 
-    public static void put(StateWriter out, long number, ConsumerGroup group, Event event) {
+    /** @param retainedBytes of the partition's messages; 0 keeps one generation, as 0.2.0 does */
+public static void put(StateWriter out, long number, ConsumerGroup group, Event event, long retainedBytes) {
+long kept = Math.max(1, Math.min(MAX_GENERATIONS, retainedBytes / BYTES_PER_GENERATION));
         long generation = number / GENERATION;
-        if (number % GENERATION == 0 && generation >= 2) {
-            out.deleteRange(event(0, 0, 0, 0), event(generation - 1, 0, 0, 0));
+        if (number % GENERATION == 0 && generation > kept) {
+            out.deleteRange(event(0, 0, 0, 0), event(generation - kept, 0, 0, 0));
         }
         out.put(event(generation, group.number(), event.first(), inverted(number)), StoryCodec.value(event));
     }
@@ -71,7 +76,7 @@ public final class StoryLayout {
     public static List<Event> events(StateReader from, long told, int group, long offset) {
         List<Numbered> found = new ArrayList<>();
         long last = Math.max(0, told - 1) / GENERATION;
-        for (long generation = Math.max(0, last - 1); generation <= last; generation++) {
+        for (long generation = oldestGeneration(from, last); generation <= last; generation++) {
             long first = offset - offset % BLOCK;
             while (first >= 0 && first <= offset) {
                 first = gather(
@@ -85,7 +90,16 @@ public final class StoryLayout {
                 .toList();
     }
 
-    /** Gathers the latest events of the first offset that has any in [begin, end); answers the offset after it, or -1. */
+    private static long oldestGeneration(StateReader from, long last) {
+long[] oldest = {last};
+from.scan(event(Math.max(0, last - MAX_GENERATIONS), 0, 0, 0), event(last + 1, 0, 0, 0), (key, value) -> {
+oldest[0] = ByteBuffer.wrap(key).getInt(1);
+return false;
+});
+return oldest[0];
+}
+
+/** Gathers the latest events of the first offset that has any in [begin, end); answers the offset after it, or -1. */
     private static long gather(StateReader from, byte[] begin, byte[] end, List<Numbered> found) {
         long[] first = {-1};
         int[] gathered = {0};

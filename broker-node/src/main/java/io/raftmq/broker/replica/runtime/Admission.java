@@ -1,5 +1,8 @@
 package io.raftmq.broker.replica.runtime;
 
+import io.raftmq.meta.limit.Limit;
+import java.util.function.Supplier;
+import io.raftmq.meta.limit.LimitUsage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -16,10 +19,10 @@ final class Admission {
     }
 
     /** Counts a request in if both bounds allow it; one alone is always let in. */
-    boolean admit(int size) {
+    boolean admit(int size, int parkedPolls) {
         int count = requests.incrementAndGet();
         long total = bytes.addAndGet(size);
-        if (count == 1 || (count <= maxRequests && total <= maxBytes)) {
+        if (count == 1 || (count - parkedPolls <= maxRequests && total <= maxBytes)) {
             return true;
         }
         release(size);
@@ -31,7 +34,12 @@ final class Admission {
         bytes.addAndGet(-size);
     }
 
-    int requests() {
+    void measure(LimitUsage usage, int parkedPolls, Supplier<String> partition) {
+usage.add(Limit.PARTITION_REQUESTS, Math.max(0, requests.get() - parkedPolls), maxRequests, partition);
+usage.add(Limit.PARTITION_BYTES, bytes.get(), maxBytes, partition);
+}
+
+int requests() {
         return requests.get();
     }
 }

@@ -465,10 +465,9 @@ public final class LeaderContext {
                         loop);
     }
 
-    /** Tries the poll, and parks it if there is nothing yet; at the bound of parked polls it is answered at once. */
+    /** Tries the poll, and parks it if there is nothing yet. */
     public void attemptOrPark(Poll poll) {
-        if (poll.attempt(this, false) == Poll.Attempt.WAITING && !polls.park(poll)) {
-            poll.attempt(this, true);
+        if (poll.attempt(this, false) == Poll.Attempt.WAITING ) { polls.parkOrAnswer(poll, this);
         }
     }
 }

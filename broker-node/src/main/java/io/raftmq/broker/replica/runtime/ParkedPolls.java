@@ -1,5 +1,11 @@
 package io.raftmq.broker.replica.runtime;
 
+import java.util.Collections;
+import java.util.Objects;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.HashMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,20 +28,54 @@ final class ParkedPolls {
     private static final long LEAST_NANOS = 1_000_000;
 
     private final int bound;
-    private Queue<Poll> waiting = new ArrayDeque<>();
+    private Deque<Poll> waiting = new ArrayDeque<>();
+/** Counted only at the bound, and again after polls have left. */
+private final Map<String, Integer> byGroup = new HashMap<>();
+private volatile int size;
 
     ParkedPolls(int bound) {
         this.bound = bound;
     }
 
-    /** Parks a poll; at the bound it answers false, and the poll is to be answered at once. */
+    /** Parks a poll; at the bound it returns false. */
     boolean park(Poll poll) {
-        return waiting.size() < bound && waiting.add(poll);
-    }
+        if (waiting.size() >= bound) { return false; }
+waiting.add(poll);
+changed();
+return true;
+}
 
-    int size() {
-        return waiting.size();
-    }
+/** At the bound: parks the poll in place of the newest one of a group that has more. Returns the one that is left without a place. */
+Poll displace(Poll poll) {
+if (byGroup.isEmpty()) { waiting.forEach(each -> byGroup.merge(groupOf(each), 1, Integer::sum)); }
+Map.Entry<String, Integer> largest = Collections.max(byGroup.entrySet(), Map.Entry.comparingByValue());
+if (largest.getValue() <= byGroup.getOrDefault(groupOf(poll), 0) + 1) { return poll; }
+for (Iterator<Poll> newestFirst = waiting.descendingIterator(); newestFirst.hasNext(); ) {
+Poll displaced = newestFirst.next();
+if (groupOf(displaced).equals(largest.getKey())) {
+newestFirst.remove();
+waiting.add(poll);
+byGroup.merge(groupOf(displaced), -1, Integer::sum);
+byGroup.merge(groupOf(poll), 1, Integer::sum);
+return displaced; } } return poll;
+}
+
+/** Parks a poll. At the bound, it or the one that it displaces is answered. */
+void parkOrAnswer(Poll poll, LeaderContext context) {
+if (park(poll)) { return; }
+Poll surplus = displace(poll);
+if (surplus.call().isOpen()) { attempt(surplus, context, true); } else { surplus.call().abandon(); }
+}
+
+/** Polls that wait each for itself, such as reads by offset, count as one group. */
+private static String groupOf(Poll poll) { return Objects.requireNonNullElse(poll.sharesFate(), ""); }
+
+private void changed() { size = waiting.size(); byGroup.clear(); }
+
+/** On any thread. */
+int size() { return size; }
+
+int bound() { return bound; }
 
     /** Tries every poll; those that go on waiting keep their order. Polls whose asker is gone are dropped unanswered. */
     void tryAll(LeaderContext context, long nowNanos) {
@@ -59,7 +99,7 @@ final class ParkedPolls {
                     hopeless.add(poll.sharesFate());
                 }
             }
-        }
+        } changed();
     }
 
     /** One that meets a fault keeps neither the others nor the partition from going on. */
@@ -96,7 +136,7 @@ final class ParkedPolls {
     /** Takes all of them out. */
     void drain(Consumer<Poll> taker) {
         List<Poll> all = new ArrayList<>(waiting);
-        waiting.clear();
+        waiting.clear(); changed();
         all.forEach(taker);
     }
 }

@@ -63,7 +63,10 @@ final class PartitionReplica {
         polls = new ParkedPolls(services.limits().parkedPolls());
     }
 
-    /** The thread that owns the state. */
+    /** Other threads may read only their size and bound. */
+ParkedPolls polls() { return polls; }
+
+/** The thread that owns the state. */
     EventExecutor loop() {
         return loop;
     }

@@ -1,5 +1,7 @@
 package io.raftmq.broker.replica.runtime;
 
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
@@ -127,7 +129,14 @@ public final class PartitionRuntime implements GroupListener {
         return status.leads() ? laneCounts : LaneCounts.NONE;
     }
 
-    /** Requests that wait for their answers. */
+    /** Adds the limits on waiting requests. */
+public void measure(LimitUsage usage, Supplier<String> name) {
+ParkedPolls polls = replica.polls();
+usage.add(Limit.LONG_POLLS, polls.size(), polls.bound(), name);
+admission.measure(usage, polls.size(), name);
+}
+
+/** Requests that wait for their answers. */
     public int waitingRequests() {
         return admission.requests();
     }
@@ -135,7 +144,7 @@ public final class PartitionRuntime implements GroupListener {
     /** Runs a request on the loop if this replica leads; else fails it. Bounded: beyond the bounds it is BUSY. */
     public void submit(Call call, PartitionOperation operation) {
         int size = call.size();
-        if (!admission.admit(size)) {
+        if (!admission.admit(size, replica.polls().size())) {
             counters.refused.increment();
             call.fail(Failures.of(
                     ErrorCode.BUSY,

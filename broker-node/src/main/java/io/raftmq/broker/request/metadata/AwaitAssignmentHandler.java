@@ -1,5 +1,7 @@
 package io.raftmq.broker.request.metadata;
 
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.cluster.ImageWaits;
@@ -51,7 +53,9 @@ final class AwaitAssignmentHandler implements ApiHandler<AwaitAssignmentRequest>
         });
     }
 
-    /** A group that is gone is news too, unless nothing was known of it. */
+    void measure(LimitUsage usage) { usage.add(Limit.ASSIGNMENT_POLLS, waiting.get(), MAX_WAITING); }
+
+/** A group that is gone is news too, unless nothing was known of it. */
     private static boolean isNews(MetadataImage image, AwaitAssignmentRequest request) {
         return image.group(request.getGroup())
                 .map(group -> image.assignment(group).version() > request.getKnownVersion())

@@ -1,5 +1,7 @@
 package io.raftmq.broker.request.routing;
 
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import com.google.protobuf.Message;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
@@ -63,4 +65,6 @@ final class Forwarder {
         var unused = poll.whenComplete((response, thrown) -> open.release(link));
         return poll;
     }
+
+void measure(LimitUsage usage, int nodeId) { polls.forEach((to, open) -> usage.add(Limit.FORWARDED_POLLS, open.used(), PollLinks.MAX_POLLS, () -> "the link from node " + nodeId + " to " + to)); }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.request.routing;
 
+import java.util.Arrays;
 /**
  * Spreads the long polls for one other node over links. A node stops reading a connection at its {@code net.max-in-flight}, so
  * further links are opened when the first ones are full. Thread-safe.
@@ -28,4 +29,6 @@ final class PollLinks {
     synchronized void release(int link) {
         polls[link]--;
     }
+
+synchronized int used() { return Arrays.stream(polls).sum(); }
 }

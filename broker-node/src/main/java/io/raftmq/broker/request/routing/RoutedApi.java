@@ -1,5 +1,6 @@
 package io.raftmq.broker.request.routing;
 
+import io.raftmq.meta.limit.LimitUsage;
 import com.google.protobuf.Message;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.api.BrokerApi;
@@ -132,4 +133,6 @@ public final class RoutedApi implements BrokerApi {
         dispatcher.handle(call);
         return call.result();
     }
+
+public void measure(LimitUsage usage) { forwarder.measure(usage, nodeId); }
 }

@@ -1,6 +1,8 @@
 package io.raftmq.broker.web.http;
 
 import io.netty.channel.Channel;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.api.Recipient;
@@ -78,7 +80,9 @@ final class Dispatch {
                 .exceptionally(thrown -> plain(request, HttpError.of(thrown)));
     }
 
-    /** Bounds the requests in flight, so that they cannot occupy every connection. */
+    void measure(LimitUsage usage) { usage.add(Limit.HTTP_REQUESTS, inFlight.get(), maxInFlight); }
+
+/** Bounds the requests in flight, so that they cannot occupy every connection. */
     private CompletableFuture<WebResponse> counted(Received request, Callable<CompletableFuture<WebResponse>> work) {
         boolean full = inFlight.incrementAndGet() > maxInFlight;
         CompletableFuture<WebResponse> result = full

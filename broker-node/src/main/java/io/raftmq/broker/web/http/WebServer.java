@@ -1,5 +1,6 @@
 package io.raftmq.broker.web.http;
 
+import io.raftmq.meta.limit.LimitUsage;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -45,6 +46,7 @@ public final class WebServer implements AutoCloseable {
     private final PortTls tls;
     private final EventLoops loops;
     private final Gate gate;
+private final Dispatch dispatch;
     private final Channel listener;
 
     /**
@@ -73,7 +75,7 @@ public final class WebServer implements AutoCloseable {
             logins.addRoutes(router);
         }
         int connections = settings.maxConnections();
-        Dispatch dispatch = new Dispatch(
+        dispatch = new Dispatch(
                 router,
                 gate,
                 access,
@@ -146,4 +148,6 @@ public final class WebServer implements AutoCloseable {
             tls.close();
         }
     }
+
+public void measure(LimitUsage usage) { dispatch.measure(usage); }
 }

@@ -69,10 +69,12 @@ final class HttpConsumer {
                 caller,
                 options.group(),
                 new Profile(start(options), LeaseTerms.TERMS_DEFAULT, MAX_BYTES, 0, true, KEEP_UNMATCHED_MS));
-        this.ticks = loop.scheduleWithFixedDelay(consumer::tick, 1, 1, TimeUnit.SECONDS);
+        this.ticks = loop.scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
     }
 
-    private static GroupStart start(SimpleConsumerOptions options) {
+    private void tick() { consumer.tick(); receipts.expire(caller.nowMs()); }
+
+private static GroupStart start(SimpleConsumerOptions options) {
         Instant time = options.startFrom().time();
         StartFrom from = switch (options.startFrom().kind()) {
             case EARLIEST -> StartFrom.START_EARLIEST;

@@ -1,6 +1,8 @@
 package io.raftmq.broker.web.inprocess;
 
 import io.netty.channel.Channel;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Principal;
@@ -40,6 +42,7 @@ public final class InProcessClients implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration IDLE = Duration.ofSeconds(30);
     private static final int MAX_CLOSING = 1_024;
+private static final int KEPT_PRODUCERS = 1_024;
 
     private static final ProducerOptions PRODUCER = ProducerOptions.builder()
             .deliveryTimeout(TIMEOUT)
@@ -66,14 +69,14 @@ public final class InProcessClients implements AutoCloseable {
             new ThreadPoolExecutor.DiscardPolicy());
 
     private final Pool<Identity, Producer> producers =
-            new Pool<>("producers", producer -> closing.execute(producer::close));
-    private final Pool<ConsumerKey, HttpConsumer> consumers = new Pool<>("consumers", HttpConsumer::close);
+            new Pool<>(KEPT_PRODUCERS, producer -> closing.execute(producer::close));
+    private final Pool<ConsumerKey, HttpConsumer> consumers;
     private @Nullable EmbeddedClients started;
     private volatile boolean closed;
 
     /** The host and port are this node's, and appear in error messages. */
     public InProcessClients(GatewayServices node, String host, int port) {
-        this.node = node;
+        this.node = node; this.consumers = new Pool<>(node.config().http().maxConnections(), HttpConsumer::close);
         this.workers = new Workers(node.config());
         this.self = new Endpoint(host, port);
     }
@@ -123,7 +126,9 @@ public final class InProcessClients implements AutoCloseable {
         return started;
     }
 
-    /** Returns how many have left their groups. */
+    public void measure(LimitUsage usage) { usage.add(Limit.HTTP_CONSUMERS, consumers.size(), node.config().http().maxConnections()); }
+
+/** Returns how many have left their groups. */
     int closeIdleConsumers(Duration idle) {
         return consumers.closeIdle(idle, Integer.MAX_VALUE, HttpConsumer::isBusy);
     }

@@ -24,7 +24,10 @@ final class OpenReceipts {
         deadlines.remove(receipt);
     }
 
-    synchronized boolean anyAt(long nowMs) {
+    /** Receipts that were settled through another node would otherwise stay. */
+synchronized void expire(long nowMs) { deadlines.values().removeIf(deadlineMs -> deadlineMs <= nowMs); }
+
+synchronized boolean anyAt(long nowMs) {
         return deadlines.values().stream().anyMatch(deadlineMs -> deadlineMs > nowMs);
     }
 }

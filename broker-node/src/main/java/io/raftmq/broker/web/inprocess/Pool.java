@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /** Keeps producers or consumers between requests, since each costs a metadata write. Bounded; closes idle ones. Thread-safe. */
 final class Pool<K, V> {
-    private static final int MAX_ENTRIES = 256;
+    
 
     private final class Entry {
         final V value;
@@ -26,15 +26,18 @@ final class Pool<K, V> {
         }
     }
 
-    private final String what;
+    private final int capacity;
     private final Consumer<V> closer;
 
     /** Least recently used first. */
     private final Map<K, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** @param closer must not block */
-    Pool(String what, Consumer<V> closer) {
-        this.what = what;
+    /**
+ * @param capacity exceeded only by values in use, which the limit on HTTP requests in flight bounds
+ * @param closer must not block
+ */
+Pool(int capacity, Consumer<V> closer) {
+        this.capacity = capacity;
         this.closer = closer;
     }
 
@@ -51,9 +54,7 @@ final class Pool<K, V> {
     private synchronized Entry acquire(K key, Supplier<V> create) {
         Entry entry = entries.get(key);
         if (entry == null) {
-            if (entries.size() >= MAX_ENTRIES && closeIdle(Duration.ZERO, 1) == 0) {
-                throw new CallFailedException(
-                        ErrorCode.BUSY, MAX_ENTRIES + " HTTP " + what + " are in use on this node; retry later");
+            if (entries.size() >= capacity) { closeIdle(Duration.ZERO, entries.size() - capacity + 1);
             }
             entry = new Entry(create.get());
             entries.put(key, entry);
@@ -67,7 +68,9 @@ final class Pool<K, V> {
         entry.users--;
     }
 
-    synchronized void forEach(Consumer<V> action) {
+    synchronized int size() { return entries.size(); }
+
+synchronized void forEach(Consumer<V> action) {
         entries.values().forEach(entry -> action.accept(entry.value));
     }
 

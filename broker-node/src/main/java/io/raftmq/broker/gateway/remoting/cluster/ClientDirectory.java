@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.cluster;
 
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
@@ -340,4 +341,6 @@ public final class ClientDirectory {
             }
         }
     }
+
+public synchronized void measure(LimitUsage usage) { local.measure(usage); }
 }

@@ -1,5 +1,7 @@
 package io.raftmq.broker.gateway.remoting.cluster;
 
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
@@ -90,7 +92,7 @@ final class LocalClients {
             throw new RefusedException(
                             ResponseCode.SYSTEM_BUSY,
                             "the subscriptions of this node's clients have reached their limit of " + MAX_BYTES
-                                    + " bytes")
+                                    + " bytes. " + Limit.CLASSIC_SUBSCRIPTIONS.advice())
                     .as(Refusal.Kind.LIMIT);
         }
         Entry entry = clients.computeIfAbsent(client.getId(), id -> new Entry());
@@ -149,7 +151,9 @@ final class LocalClients {
                 .sum();
     }
 
-    List<GatewayClient> silent() {
+    void measure(LimitUsage usage) { usage.add(Limit.CLASSIC_SUBSCRIPTIONS, bytes, MAX_BYTES); }
+
+List<GatewayClient> silent() {
         long now = System.nanoTime();
         return clients.values().stream()
                 .flatMap(entry -> entry.connections.values().stream())

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.meta.model.SubscriptionSets;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.filter.RocketMqFilters;
@@ -50,7 +51,7 @@ final class GroupReporter {
     private static final int MAX_IN_FLIGHT = 64;
     private static final int MAX_MEMBERS = 10_000;
     private static final int MAX_TOPICS = 1_000;
-    private static final int MAX_FILTERS_PER_TOPIC = 16;
+    
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9_.%|-]+");
     private static final Pattern NOT_ASCII = Pattern.compile("[^\\p{Graph} ]");
 
@@ -212,7 +213,7 @@ final class GroupReporter {
         Map<String, Set<Selector>> inUse = subscriptions.inUse(group);
         reportStops(group, inUse);
         inUse.forEach((topic, selectors) -> selectors.stream()
-                .limit(filters.containsKey(topic) ? MAX_FILTERS_PER_TOPIC : 0)
+                .limit(filters.containsKey(topic) ? SubscriptionSets.MAX_FILTERS_PER_TOPIC : 0)
                 .forEach(selector -> request.getMembersBuilder()
                         .addFiltersBuilder()
                         .setTopic(topic)

@@ -1,0 +1,15 @@
+package io.raftmq.broker.metrics;
+
+import java.util.function.Consumer;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
+import io.raftmq.meta.limit.LimitUsage;
+/** The parts of a node that have limits. Thread-safe. */
+public final class LimitSources {
+private final List<Consumer<LimitUsage>> sources = new CopyOnWriteArrayList<>();
+
+/** @param source called on the statistics thread for each report; must not block */
+public void add(Consumer<LimitUsage> source) { sources.add(source); }
+
+public void measure(LimitUsage usage) { sources.forEach(source -> source.accept(usage)); }
+}
