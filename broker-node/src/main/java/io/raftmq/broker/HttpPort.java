@@ -41,7 +41,9 @@ final class HttpPort implements AutoCloseable {
                 config.advertisedHost(),
                 config.defaultListener().client().advertisedOr(view.server().port()));
         clients = started;
-        server.serve(started); view.counters().limits().add(server::measure); view.counters().limits().add(started::measure);
+        server.serve(started);
+        view.counters().limits().add(server::measure);
+        view.counters().limits().add(started::measure);
         RestApi.addTo(router, view.stats()::cluster);
         Console.addTo(
                 router,

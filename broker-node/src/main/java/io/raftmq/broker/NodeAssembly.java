@@ -1,13 +1,11 @@
 package io.raftmq.broker;
 
-import io.raftmq.broker.metrics.LimitSources;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.SecretResealer;
 import io.raftmq.broker.admin.ChangeLog;
 import io.raftmq.broker.admin.DiagnosticsHandler;
 import io.raftmq.broker.admin.NodeView;
-import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ImageWaits;
 import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.cluster.NodeAddresses;
@@ -27,6 +25,7 @@ import io.raftmq.broker.gateway.common.DueChecks;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.metrics.LimitSources;
 import io.raftmq.broker.monitor.stats.Stats;
 import io.raftmq.broker.monitor.stats.StatsSources;
 import io.raftmq.broker.net.NodeLogin;
@@ -270,7 +269,16 @@ final class NodeAssembly {
         });
         Quotas quotas = new Quotas(() -> meta.image().quotas(), System::nanoTime);
         Stats stats = closing.add(new Stats(new StatsSources(
-                config, settings, meta::image, store, partitions, quarantine, disk, pressure, counters, network.links())));
+                config,
+                settings,
+                meta::image,
+                store,
+                partitions,
+                quarantine,
+                disk,
+                pressure,
+                counters,
+                network.links())));
         stats.countConnections("native", () -> network.server().clients().size());
         return new Hosting(
                 agent,
@@ -352,9 +360,10 @@ final class NodeAssembly {
                 storage.meta()::image,
                 partitions::leaderHeard);
         LimitSources limits = hosting.services().counters().limits();
-limits.add(storage.meta()::measure); limits.add(api::measure);
-limits.add(network.server()::measure);
-GatewayPeers peers = new GatewayPeers(network.links(), api::image);
+        limits.add(storage.meta()::measure);
+        limits.add(api::measure);
+        limits.add(network.server()::measure);
+        GatewayPeers peers = new GatewayPeers(network.links(), api::image);
         GatewayServices services = new GatewayServices(
                 config,
                 api,
@@ -370,7 +379,8 @@ GatewayPeers peers = new GatewayPeers(network.links(), api::image);
         List<Supplier<List<ClientInfo>>> clients = new ArrayList<>(List.of(network.server()::clients));
         for (FrontEnd<?> front : frontEnds) {
             front.create(services, peers, checks);
-            clients.add(front::clients); limits.add(usage -> front.running().ifPresent(gateway -> gateway.measure(usage)));
+            clients.add(front::clients);
+            limits.add(usage -> front.running().ifPresent(gateway -> gateway.measure(usage)));
         }
         AuditLog audit =
                 closing.add(new AuditLog(config.nodeId(), config.dataDir().resolve("audit"), api::image));

@@ -1,6 +1,5 @@
 package io.raftmq.broker.admin;
 
-import io.raftmq.client.wire.proto.LimitUse;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -12,6 +11,7 @@ import io.raftmq.broker.monitor.stats.NodeStats;
 import io.raftmq.broker.monitor.stats.PartitionStats;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.FollowerLag;
+import io.raftmq.client.wire.proto.LimitUse;
 import io.raftmq.store.Durations;
 import java.util.HashMap;
 import java.util.List;
@@ -76,10 +76,18 @@ final class LabeledMetrics implements MultiCollector {
                 .getConnectionsList()
                 .forEach(each -> connections.put(Labels.of("protocol", each.getProtocol()), each.getConnections()));
         to.gauge("raftmq_client_connections", "Open connections of clients", connections, Integer::doubleValue);
-Map<Labels, LimitUse> limits = new HashMap<>();
-self.report().getLimitsList().forEach(use -> limits.put(Labels.of("limit", use.getLimit()), use));
-to.gauge("raftmq_limit_used", "Use of a limit, by the partition, group or address that is closest to it", limits, LimitUse::getUsed);
-to.gauge("raftmq_limit_max", "The value of raftmq_limit_used at which the limit is reached", limits, LimitUse::getMax);
+        Map<Labels, LimitUse> limits = new HashMap<>();
+        self.report().getLimitsList().forEach(use -> limits.put(Labels.of("limit", use.getLimit()), use));
+        to.gauge(
+                "raftmq_limit_used",
+                "Use of a limit, by the partition, group or address that is closest to it",
+                limits,
+                LimitUse::getUsed);
+        to.gauge(
+                "raftmq_limit_max",
+                "The value of raftmq_limit_used at which the limit is reached",
+                limits,
+                LimitUse::getMax);
 
         Map<Labels, Long> lags = new HashMap<>();
         lags.put(Labels.of("node", Integer.toString(self.id())), 0L);

@@ -13,7 +13,7 @@ public final class LiveSettings {
     private static final Logger LOG = LoggerFactory.getLogger(LiveSettings.class);
 
     private final BrokerConfig config;
-private final ScaledDefaults machine;
+    private final ScaledDefaults machine;
     private final boolean allowsOverrides;
     private final List<Consumer<SettingsInForce>> listeners = new ArrayList<>();
     private List<ConfigOverride> overrides = List.of();
@@ -22,7 +22,8 @@ private final ScaledDefaults machine;
     private volatile SettingsInForce current;
 
     public LiveSettings(BrokerConfig config) {
-        this.config = config; machine = ScaledDefaults.of(config);
+        this.config = config;
+        machine = ScaledDefaults.of(config);
         allowsOverrides = config.startupValues().allowsOverrides();
         current = trial(List.of());
     }

@@ -176,7 +176,9 @@ public enum Setting {
             "open",
             "Who may read /metrics and /status: open (anyone); login (observers and administrators)."),
     HTTP_MAX_CONNECTIONS(
-            "http.max-connections", ValueKind.INTEGER, "4096",
+            "http.max-connections",
+            ValueKind.INTEGER,
+            "4096",
             16,
             100_000,
             "Open HTTP connections. At the limit, the one that has been idle or slow for longest is closed. Three"
@@ -498,7 +500,9 @@ public enum Setting {
                     + " percentage. The delay is at most a quarter of the time in which the same number of"
                     + " messages is produced. 100: no throttling."),
     PARTITION_PARKED_POLLS(
-            "partition.parked-polls", ValueKind.INTEGER, "16384",
+            "partition.parked-polls",
+            ValueKind.INTEGER,
+            "16384",
             1,
             1_000_000,
             "Maximum waiting long polls per partition. Beyond it, polls of the group that has the most return immediately."),

@@ -30,9 +30,11 @@ public final class SettingsInForce {
                 .filter(each -> each.getNodeId() == config.nodeId())
                 .forEach(each -> lay(each, ConfigOrigin.ORIGIN_NODE_OVERRIDE));
         raiseDefault(Setting.NET_MAX_CONNECTIONS, machine.connections());
-raiseDefault(Setting.NET_MAX_CONNECTIONS_PER_ADDRESS, ScaledDefaults.connectionsPerAddress(number(Setting.NET_MAX_CONNECTIONS)));
-raiseDefault(Setting.SCRUB_RATE, machine.scrubRate());
-long trim = number(Setting.DISK_TRIM_PERCENT);
+        raiseDefault(
+                Setting.NET_MAX_CONNECTIONS_PER_ADDRESS,
+                ScaledDefaults.connectionsPerAddress(number(Setting.NET_MAX_CONNECTIONS)));
+        raiseDefault(Setting.SCRUB_RATE, machine.scrubRate());
+        long trim = number(Setting.DISK_TRIM_PERCENT);
         long refuse = number(Setting.DISK_REFUSE_PERCENT);
         if (refuse < trim && !overrides.isEmpty()) {
             problems.add("disk.refuse.percent (" + refuse + ") must not be below disk.trim.percent (" + trim + ")");
@@ -43,14 +45,14 @@ long trim = number(Setting.DISK_TRIM_PERCENT);
     }
 
     private void raiseDefault(Setting setting, long value) {
-ConfigEntry entry = Objects.requireNonNull(entries.get(setting.key()));
-if (entry.getOrigin() == ConfigOrigin.ORIGIN_DEFAULT && value > number(setting)) {
-String text = setting.kind().text(Math.min(value, setting.max()));
-entries.put(setting.key(), entry.toBuilder().setValue(text).build());
-}
-}
+        ConfigEntry entry = Objects.requireNonNull(entries.get(setting.key()));
+        if (entry.getOrigin() == ConfigOrigin.ORIGIN_DEFAULT && value > number(setting)) {
+            String text = setting.kind().text(Math.min(value, setting.max()));
+            entries.put(setting.key(), entry.toBuilder().setValue(text).build());
+        }
+    }
 
-private void lay(ConfigOverride override, ConfigOrigin origin) {
+    private void lay(ConfigOverride override, ConfigOrigin origin) {
         try {
             entries.put(
                     override.getKey(),

@@ -32,16 +32,18 @@ public final class BrokerCounters {
 
     private final HiddenRefusals refusals = new HiddenRefusals();
     private final Elections elections = new Elections();
-private final LimitSources limits = new LimitSources();
+    private final LimitSources limits = new LimitSources();
     private final Map<GroupId, PartitionCounters> partitions = new ConcurrentHashMap<>();
 
     public HiddenRefusals refusals() {
         return refusals;
     }
 
-    public LimitSources limits() { return limits; }
+    public LimitSources limits() {
+        return limits;
+    }
 
-public Elections elections() {
+    public Elections elections() {
         return elections;
     }
 

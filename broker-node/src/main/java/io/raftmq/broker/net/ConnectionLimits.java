@@ -1,8 +1,8 @@
 package io.raftmq.broker.net;
 
+import io.raftmq.broker.access.ClientNetwork;
 import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.limit.LimitUsage;
-import io.raftmq.broker.access.ClientNetwork;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,7 +33,9 @@ final class ConnectionLimits {
     synchronized Admission admit(InetAddress address, Predicate<InetAddress> isNode) {
         if (open >= most || (open >= most - most / PART_FOR_NODES && !isNode.test(address))) {
             return new Admission(
-                    false, "the node has reached its limit of " + most + " open connections; close unused clients, or raise net.max-connections");
+                    false,
+                    "the node has reached its limit of " + most
+                            + " open connections; close unused clients, or raise net.max-connections");
         }
         int fromThere = byAddress.getOrDefault(address, 0);
         InetAddress network = ClientNetwork.of(address);
@@ -60,12 +62,15 @@ final class ConnectionLimits {
     }
 
     synchronized void measure(LimitUsage usage) {
-usage.add(Limit.CONNECTIONS, open, most - most / PART_FOR_NODES);
-byNetwork.forEach((network, count) -> usage.add(Limit.ADDRESS_CONNECTIONS, count, mostPerAddress,
-() -> "address " + network.getHostAddress() + (byAddress.containsKey(network) ? "" : "/64")));
-}
+        usage.add(Limit.CONNECTIONS, open, most - most / PART_FOR_NODES);
+        byNetwork.forEach((network, count) -> usage.add(
+                Limit.ADDRESS_CONNECTIONS,
+                count,
+                mostPerAddress,
+                () -> "address " + network.getHostAddress() + (byAddress.containsKey(network) ? "" : "/64")));
+    }
 
-synchronized int open() {
+    synchronized int open() {
         return open;
     }
 

@@ -1,7 +1,5 @@
 package io.raftmq.broker.net;
 
-import io.raftmq.meta.limit.Limit;
-import io.raftmq.meta.limit.LimitUsage;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -26,6 +24,8 @@ import io.raftmq.client.wire.FrameDecoder;
 import io.raftmq.client.wire.FrameEncoder;
 import io.raftmq.client.wire.OutboundFrame;
 import io.raftmq.client.wire.proto.ClientInfo;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.store.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -144,9 +144,13 @@ public final class WireServer implements AutoCloseable {
         limits.change(total, perAddress);
     }
 
-    public void measure(LimitUsage usage) { limits.measure(usage); usage.add(Limit.REQUEST_MEMORY, memory.used(), memory.bound()); usage.add(Limit.RESPONSE_MEMORY, responses().used(), responses().limit()); }
+    public void measure(LimitUsage usage) {
+        limits.measure(usage);
+        usage.add(Limit.REQUEST_MEMORY, memory.used(), memory.bound());
+        usage.add(Limit.RESPONSE_MEMORY, responses().used(), responses().limit());
+    }
 
-/** Connections open now. */
+    /** Connections open now. */
     public int openConnections() {
         return limits.open();
     }

@@ -125,19 +125,28 @@ class LiveSettingsTest {
         assertThatThrownBy(() -> node("diskSpaceCleanForciblyRatio=85")).hasMessageContaining("disk.trim.percent");
     }
 
-@Test void defaultsGrowWithTheMachineUnlessTheyAreSet() throws Exception {
-ScaledDefaults large = new ScaledDefaults(8L << 30, 1 << 20, 2L << 40);
-assertThat(scaled("", large)).containsExactly(131_072L, 98_304L, 24L << 20);
-assertThat(scaled("", new ScaledDefaults(8L << 30, 20_000, 1L << 50))).containsExactly(10_000L, 7_500L, 128L << 20);
-assertThat(scaled("", new ScaledDefaults(64 << 20, 1_024, 1 << 30))).containsExactly(4_096L, 3_072L, 8L << 20);
-assertThat(scaled("net.max-connections=4096\nnet.max-connections-per-address=1024\nscrub.rate=8MiB", large)).containsExactly(4_096L, 1_024L, 8L << 20);
-assertThat(scaled("", large, override(0, "net.max-connections", "8000"))).startsWith(8_000L, 6_000L);
-}
+    @Test
+    void defaultsGrowWithTheMachineUnlessTheyAreSet() throws Exception {
+        ScaledDefaults large = new ScaledDefaults(8L << 30, 1 << 20, 2L << 40);
+        assertThat(scaled("", large)).containsExactly(131_072L, 98_304L, 24L << 20);
+        assertThat(scaled("", new ScaledDefaults(8L << 30, 20_000, 1L << 50)))
+                .containsExactly(10_000L, 7_500L, 128L << 20);
+        assertThat(scaled("", new ScaledDefaults(64 << 20, 1_024, 1 << 30))).containsExactly(4_096L, 3_072L, 8L << 20);
+        assertThat(scaled("net.max-connections=4096\nnet.max-connections-per-address=1024\nscrub.rate=8MiB", large))
+                .containsExactly(4_096L, 1_024L, 8L << 20);
+        assertThat(scaled("", large, override(0, "net.max-connections", "8000")))
+                .startsWith(8_000L, 6_000L);
+    }
 
-private static List<Long> scaled(String lines, ScaledDefaults machine, ConfigOverride... overrides) throws ConfigException {
-byte[] file = ("node.id=1\ndata.dir=d\n" + lines).getBytes(UTF_8);
-BrokerConfig config = LoadedConfig.parse(Path.of("node.properties"), file, Map.of()).config();
-SettingsInForce now = new SettingsInForce(config, machine, List.of(overrides));
-return List.of(now.number(Setting.NET_MAX_CONNECTIONS), now.number(Setting.NET_MAX_CONNECTIONS_PER_ADDRESS), now.number(Setting.SCRUB_RATE));
-}
+    private static List<Long> scaled(String lines, ScaledDefaults machine, ConfigOverride... overrides)
+            throws ConfigException {
+        byte[] file = ("node.id=1\ndata.dir=d\n" + lines).getBytes(UTF_8);
+        BrokerConfig config =
+                LoadedConfig.parse(Path.of("node.properties"), file, Map.of()).config();
+        SettingsInForce now = new SettingsInForce(config, machine, List.of(overrides));
+        return List.of(
+                now.number(Setting.NET_MAX_CONNECTIONS),
+                now.number(Setting.NET_MAX_CONNECTIONS_PER_ADDRESS),
+                now.number(Setting.SCRUB_RATE));
+    }
 }

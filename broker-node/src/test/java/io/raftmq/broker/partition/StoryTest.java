@@ -175,26 +175,27 @@ class StoryTest {
         assertThat(StoryLayout.events(state, told, 4, 300)).isEmpty();
     }
 
-    @Test void aLargePartitionKeepsMoreGenerations() {
-assertThat(generationsKept(0)).isOne();
-assertThat(generationsKept(640L << 20)).isEqualTo(10);
-assertThat(generationsKept(1L << 40)).isEqualTo(32);
-}
+    @Test
+    void aLargePartitionKeepsMoreGenerations() {
+        assertThat(generationsKept(0)).isOne();
+        assertThat(generationsKept(640L << 20)).isEqualTo(10);
+        assertThat(generationsKept(1L << 40)).isEqualTo(32);
+    }
 
-private static int generationsKept(long retainedBytes) {
-TestState state = new TestState();
-var group = new io.raftmq.broker.partition.model.group.ConsumerGroup(3, GROUP, 0);
-long last = 40L * StoryLayout.GENERATION;
-for (long number = 0; number <= last; number += StoryLayout.GENERATION) {
-TestState.Batch batch = state.batch();
-StoryLayout.put(batch, number, group, Event.of(EventKind.LEASED, 0, 1, number, 1, 1), retainedBytes);
-batch.commit();
-}
-assertThat(StoryLayout.events(state, last + 1, 3, 0)).hasSize(state.size());
-return state.size() - 1;
-}
+    private static int generationsKept(long retainedBytes) {
+        TestState state = new TestState();
+        var group = new io.raftmq.broker.partition.model.group.ConsumerGroup(3, GROUP, 0);
+        long last = 40L * StoryLayout.GENERATION;
+        for (long number = 0; number <= last; number += StoryLayout.GENERATION) {
+            TestState.Batch batch = state.batch();
+            StoryLayout.put(batch, number, group, Event.of(EventKind.LEASED, 0, 1, number, 1, 1), retainedBytes);
+            batch.commit();
+        }
+        assertThat(StoryLayout.events(state, last + 1, 3, 0)).hasSize(state.size());
+        return state.size() - 1;
+    }
 
-@Test
+    @Test
     void whoReadsDeadLettersTellsNothing() {
         p.produce(1);
         fail(receive("anna", 1), "", true);

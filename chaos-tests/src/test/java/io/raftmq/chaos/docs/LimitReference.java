@@ -1,6 +1,7 @@
 package io.raftmq.chaos.docs;
 
 import io.raftmq.broker.config.Setting;
+import io.raftmq.meta.limit.Limit;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -9,9 +10,10 @@ import java.util.regex.Pattern;
 /**
  * The table of limits. Its text is in {@link #TEMPLATE}, where each value is a placeholder in braces: {@code setting}
  * and a key, or {@code count}, {@code bytes} or {@code time} and the {@linkplain Constants#number path of a constant}.
+ * {@code advice} stands for the list of gauges.
  */
 final class LimitReference {
-    private static final String TEMPLATE = "chaos-tests/src/test/resources/limits.template";
+    static final String TEMPLATE = "chaos-tests/src/test/resources/limits.template";
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+) ?([^}]*)}");
 
     private LimitReference() {}
@@ -25,11 +27,20 @@ final class LimitReference {
     private static String value(String kind, String name) {
         return switch (kind) {
             case "setting" -> setting(name);
+            case "advice" -> advice();
             case "count" -> count(Constants.number(name));
             case "bytes" -> scaled(Constants.number(name), new int[] {1_024, 1_024}, "bytes", "KiB", "MiB");
             case "time" -> scaled(Constants.number(name), new int[] {1_000, 60, 60, 24}, "ms", "s", "min", "h", "d");
             default -> throw new AssertionError(TEMPLATE + " has a placeholder of the unknown kind " + kind);
         };
+    }
+
+    private static String advice() {
+        StringBuilder table = new StringBuilder(Markdown.header("`limit`", "What to do"));
+        for (Limit limit : Limit.values()) {
+            table.append(Markdown.row("`" + limit.id() + "`", Markdown.text(limit.advice())));
+        }
+        return table.toString();
     }
 
     private static String setting(String key) {

@@ -47,7 +47,7 @@ public final class Checks {
         SpaceChecks.checkDeletions(checks.reports, nowMs, checks.findings);
         RefusalChecks.run(checks.reports, checks.findings);
         LimitChecks.run(checks.reports, checks.findings);
-checks.checkVersions();
+        checks.checkVersions();
         int partitions = metadata.getTopicsList().stream()
                 .mapToInt(TopicInfo::getPartitionsCount)
                 .sum();

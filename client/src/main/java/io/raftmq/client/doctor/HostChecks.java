@@ -159,7 +159,9 @@ public final class HostChecks {
                     "Raise the limit (LimitNOFILE, ulimit -n) and restart the node. Each connection takes one descriptor, and each log segment four.");
         }
         // Since 0.3.0 a node reports this among its limits.
-if (report.getLimitsCount() == 0 && maxReplicas > 0 && report.getReplicas() * 100L >= (long) maxReplicas * REPLICAS_PERCENT) {
+        if (report.getLimitsCount() == 0
+                && maxReplicas > 0
+                && report.getReplicas() * 100L >= (long) maxReplicas * REPLICAS_PERCENT) {
             findings.add(
                     WARNING,
                     "replica-limit",

@@ -1,8 +1,8 @@
 package io.raftmq.client.doctor;
 
-import io.raftmq.client.wire.proto.LimitUse;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.client.wire.proto.LimitUse;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.NodeReport;
 import java.time.Duration;
@@ -110,19 +110,22 @@ class ChecksTest {
                 .containsExactly("CRITICAL quarantine", "WARNING under-replicated");
     }
 
-    @Test void aLimitIsReportedOnceFrom80Percent() {
-LimitUse.Builder use = LimitUse.newBuilder().setLimit("replicas").setMax(100).setUnit("things");
-assertThat(with(r -> r.addLimits(use.setUsed(79)))).isEmpty();
-assertThat(with(r -> r.addLimits(use.setUsed(80)))).containsExactly("WARNING replica-limit");
-assertThat(with(r -> r.setReplicas(95).addLimits(use.setUsed(95)))).containsExactly("WARNING replica-limit");
+    @Test
+    void aLimitIsReportedOnceFrom80Percent() {
+        LimitUse.Builder use =
+                LimitUse.newBuilder().setLimit("replicas").setMax(100).setUnit("things");
+        assertThat(with(r -> r.addLimits(use.setUsed(79)))).isEmpty();
+        assertThat(with(r -> r.addLimits(use.setUsed(80)))).containsExactly("WARNING replica-limit");
+        assertThat(with(r -> r.setReplicas(95).addLimits(use.setUsed(95)))).containsExactly("WARNING replica-limit");
 
-use.setLimit("future").setSubject("group billing");
-nodes.put(2, NodeFacts.of(report(2).addLimits(use.setUsed(90)).build()));
-assertThat(with(r -> r.addLimits(use.setUsed(85)))).containsExactly("WARNING limit");
-assertThat(Checks.run(metadata.build(), nodes, NOW).findings().get(0).problem()).isEqualTo("group billing has 90 of at most 100 things (limit future)");
-}
+        use.setLimit("future").setSubject("group billing");
+        nodes.put(2, NodeFacts.of(report(2).addLimits(use.setUsed(90)).build()));
+        assertThat(with(r -> r.addLimits(use.setUsed(85)))).containsExactly("WARNING limit");
+        assertThat(Checks.run(metadata.build(), nodes, NOW).findings().get(0).problem())
+                .isEqualTo("group billing has 90 of at most 100 things (limit future)");
+    }
 
-@Test
+    @Test
     void onlyTheCurrentLeadersReportOfLagCounts() {
         assertThat(with(r -> r.addPartitionsBuilder()
                         .setTopicUid(7)

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SubscriptionSets(long version, long floor, List<Entry> entries, Set<TopicFilter> retired) {
     public static final int MAX_FILTERS_PER_TOPIC = 64;
-public static final SubscriptionSets NONE = new SubscriptionSets(0, 0, List.of(), Set.of());
+    public static final SubscriptionSets NONE = new SubscriptionSets(0, 0, List.of(), Set.of());
 
     /** The filters by topic for the versions from {@code first} to {@code last} */
     public record Entry(long first, long last, SortedMap<String, String> filters) {

@@ -1,9 +1,9 @@
 package io.raftmq.meta.runtime;
 
-import io.raftmq.meta.limit.LimitUsage;
 import com.google.protobuf.Message;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
@@ -38,7 +38,7 @@ final class MetadataNode implements MetadataService {
     /** A commit that takes so long waits for this node's disk: the others have done without it, or there is no majority. */
     private static final long STUCK_MS = 3_000;
 
-private static final long MEASURE_MS = 2_000;
+    private static final long MEASURE_MS = 2_000;
 
     private final MetadataOptions options;
     private final LongSupplier clock;
@@ -53,8 +53,8 @@ private static final long MEASURE_MS = 2_000;
     private volatile boolean closed;
     private boolean broken;
     private long lastTick;
-private long lastMeasured;
-private volatile List<LimitUsage.Use> limitUses = List.of();
+    private long lastMeasured;
+    private volatile List<LimitUsage.Use> limitUses = List.of();
 
     private MetadataNode(
             MetadataOptions options, LongSupplier clock, FaultHandler faults, MetadataLoop loop, RaftGroup group) {
@@ -67,7 +67,8 @@ private volatile List<LimitUsage.Use> limitUses = List.of();
         decider = new Decider(millis(options.heartbeat()), millis(options.memberSession()), options.supportedLevel());
         keeper = new MetaGroupKeeper(group);
         open = new OpenRequests(options.maxWaiting());
-        lastTick = clock.getAsLong(); lastMeasured = lastTick;
+        lastTick = clock.getAsLong();
+        lastMeasured = lastTick;
     }
 
     static MetadataNode start(GroupStarter starter, MetadataOptions options, LongSupplier clock, FaultHandler faults) {
@@ -132,9 +133,12 @@ private volatile List<LimitUsage.Use> limitUses = List.of();
         return future;
     }
 
-    @Override public void measure(LimitUsage usage) { usage.addAll(limitUses); }
+    @Override
+    public void measure(LimitUsage usage) {
+        usage.addAll(limitUses);
+    }
 
-@Override
+    @Override
     public boolean isLeader() {
         return leader != null;
     }
@@ -216,7 +220,8 @@ private volatile List<LimitUsage.Use> limitUses = List.of();
         MetadataLeader leading = leader;
         if (leading != null) {
             LOG.info("{}: node {} no longer leads the metadata group", group.id(), options.nodeId());
-            leader = null; limitUses = List.of();
+            leader = null;
+            limitUses = List.of();
             leading.stop();
         }
     }
@@ -248,8 +253,11 @@ private volatile List<LimitUsage.Use> limitUses = List.of();
         }
         leading.propose((image, memory) -> {
             memory.takeNotices().forEach(line -> LOG.info("{}", line));
-            if (now - lastMeasured >= MEASURE_MS) { lastMeasured = now; limitUses = memory.limitUses(image); }
-return Upkeep.due(image, memory, group.membership(), clock.getAsLong());
+            if (now - lastMeasured >= MEASURE_MS) {
+                lastMeasured = now;
+                limitUses = memory.limitUses(image);
+            }
+            return Upkeep.due(image, memory, group.membership(), clock.getAsLong());
         });
         keeper.tick(image(), now);
     }

@@ -1,8 +1,8 @@
 package io.raftmq.meta.runtime;
 
-import io.raftmq.meta.limit.LimitUsage;
 import com.google.protobuf.Message;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.FaultHandler;
@@ -61,9 +61,9 @@ public interface MetadataService extends AutoCloseable {
     <Q extends Message> CompletableFuture<Message> submit(ApiKey<Q, ?> api, Q request);
 
     /** Adds the limits that only the leader can measure, as of a few seconds ago. */
-default void measure(LimitUsage usage) {}
+    default void measure(LimitUsage usage) {}
 
-/** Whether this node leads the metadata group. */
+    /** Whether this node leads the metadata group. */
     boolean isLeader();
 
     /** The metadata group's leader, as far as this node knows. */

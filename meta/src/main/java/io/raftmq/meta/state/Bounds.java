@@ -1,9 +1,9 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
@@ -136,11 +136,13 @@ final class Bounds {
     }
 
     /** The same with the limit's advice. */
-static void atMost(String what, int count, int max, Limit limit) {
-if (count > max) { throw invalid(count + " " + what + "; at most " + max + " are allowed. " + limit.advice()); }
-}
+    static void atMost(String what, int count, int max, Limit limit) {
+        if (count > max) {
+            throw invalid(count + " " + what + "; at most " + max + " are allowed. " + limit.advice());
+        }
+    }
 
-static void check(boolean holds, String otherwise) {
+    static void check(boolean holds, String otherwise) {
         if (!holds) {
             throw invalid(otherwise);
         }

@@ -1,6 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.model.SubscriptionSets;
 import io.raftmq.client.wire.proto.ClassicMembers;
 import io.raftmq.client.wire.proto.ClassicSubscription;
 import io.raftmq.client.wire.proto.GroupMode;
@@ -9,6 +8,7 @@ import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.SubscriptionSets;
 import io.raftmq.meta.model.TopicFilter;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.LinkedHashSet;

@@ -1,10 +1,10 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.model.MetadataImage;
-import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetadataImage;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -175,17 +175,17 @@ public final class GroupMembers {
     }
 
     void measure(MetadataImage image, LimitUsage usage) {
-lastSeen.forEach((name, members) -> {
-ConsumerGroup group = image.groups().get(name);
-if (group != null && group.mode() == GroupMode.BROADCAST && !group.classic()) {
-usage.add(Limit.BROADCAST_MEMBERS, members.size(), Bounds.MAX_BROADCAST_MEMBERS, () -> "group " + name);
-} else {
-usage.add(Limit.MEMBERS, members.size(), Bounds.MAX_MEMBERS_PER_GROUP, () -> "group " + name);
-}
-});
-}
+        lastSeen.forEach((name, members) -> {
+            ConsumerGroup group = image.groups().get(name);
+            if (group != null && group.mode() == GroupMode.BROADCAST && !group.classic()) {
+                usage.add(Limit.BROADCAST_MEMBERS, members.size(), Bounds.MAX_BROADCAST_MEMBERS, () -> "group " + name);
+            } else {
+                usage.add(Limit.MEMBERS, members.size(), Bounds.MAX_MEMBERS_PER_GROUP, () -> "group " + name);
+            }
+        });
+    }
 
-/** Drops what is too old to matter. */
+    /** Drops what is too old to matter. */
     void expire(long now) {
         lastSeen.values().forEach(members -> members.values().removeIf(seen -> now - seen.at() >= sessionMs));
         lastSeen.values().removeIf(Map::isEmpty);

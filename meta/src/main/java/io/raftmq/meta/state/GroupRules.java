@@ -1,6 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
@@ -14,6 +13,7 @@ import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
 import io.raftmq.client.wire.proto.UnsubscribeResponse;
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.model.AssignmentAnswers;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.GroupSettingsAnswers;

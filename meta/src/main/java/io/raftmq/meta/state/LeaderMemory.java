@@ -54,13 +54,13 @@ public final class LeaderMemory {
     }
 
     /** The groups with the most members. */
-public List<LimitUsage.Use> limitUses(MetadataImage image) {
-LimitUsage usage = new LimitUsage();
-members.measure(image, usage);
-return usage.uses();
-}
+    public List<LimitUsage.Use> limitUses(MetadataImage image) {
+        LimitUsage usage = new LimitUsage();
+        members.measure(image, usage);
+        return usage.uses();
+    }
 
-/** The lines for the log since the last call. */
+    /** The lines for the log since the last call. */
     public List<String> takeNotices() {
         List<String> taken = List.copyOf(notices);
         notices.clear();

@@ -1,10 +1,10 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterConfigRequest;
 import io.raftmq.client.wire.proto.AlterConfigResponse;
 import io.raftmq.client.wire.proto.ConfigChange;
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.SettingOverride;

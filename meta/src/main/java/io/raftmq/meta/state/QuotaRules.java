@@ -1,11 +1,11 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterQuotaRequest;
 import io.raftmq.client.wire.proto.AlterQuotaResponse;
 import io.raftmq.client.wire.proto.ListQuotasResponse;
 import io.raftmq.client.wire.proto.QuotaKind;
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Quota;

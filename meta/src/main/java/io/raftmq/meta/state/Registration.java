@@ -1,10 +1,10 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ListenerInfo;
 import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.model.Directory;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.MetaException;

@@ -34,8 +34,8 @@ final class StandbyRules {
         SubscriptionSets sets = SubscriptionChange.including(known.sets(), shared);
         if (sets.entries().size() > SubscriptionChange.MAX_SETS
                 || shared.stream()
-                        .anyMatch(each ->
-                                sets.filtersOf(each.topic()).size() > SubscriptionSets.MAX_FILTERS_PER_TOPIC)) {
+                        .anyMatch(
+                                each -> sets.filtersOf(each.topic()).size() > SubscriptionSets.MAX_FILTERS_PER_TOPIC)) {
             throw refusal;
         }
         memory.members().use(known.name(), now).touch(shared, now);

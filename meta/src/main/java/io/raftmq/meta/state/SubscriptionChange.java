@@ -1,9 +1,9 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.limit.Limit;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.SubscribeRequest;
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  */
 final class SubscriptionChange {
     static final int KEPT_SESSIONS = 20;
-    
+
     static final int MAX_SETS = 256;
 
     private final ConsumerGroup known;
@@ -171,7 +171,8 @@ final class SubscriptionChange {
                                     .isEmpty()));
         }
         requireRoom(sets.entries().size() <= MAX_SETS, MAX_SETS + " combinations of filters");
-        Bounds.atMost("topics of group " + known.name(), consumed.size(), Bounds.MAX_SUBSCRIPTIONS, Limit.SUBSCRIPTIONS);
+        Bounds.atMost(
+                "topics of group " + known.name(), consumed.size(), Bounds.MAX_SUBSCRIPTIONS, Limit.SUBSCRIPTIONS);
         // A topic that returns may have grown meanwhile, so partitions without a position are read from their start.
         return known.withSets(
                 sets,
@@ -193,7 +194,8 @@ final class SubscriptionChange {
         unused.removeIf(each -> wanted.contains(each) || ofOthers.contains(each));
         used -= unused.size();
         int room = SubscriptionSets.MAX_FILTERS_PER_TOPIC - used;
-        requireRoom(room >= 0 || known.classic(), SubscriptionSets.MAX_FILTERS_PER_TOPIC + " filters for topic " + topic);
+        requireRoom(
+                room >= 0 || known.classic(), SubscriptionSets.MAX_FILTERS_PER_TOPIC + " filters for topic " + topic);
         for (TopicFilter each : unused) {
             long unusedMs = before.contains(each) ? 0 : use.unusedForMs(each, now);
             if (!running

@@ -1,6 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.limit.Limit;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
@@ -11,6 +10,7 @@ import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.DeleteTopicRequest;
 import io.raftmq.client.wire.proto.DeleteTopicResponse;
 import io.raftmq.client.wire.text.Counts;
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
@@ -169,7 +169,8 @@ final class TopicRules {
 
     private static void checkPartitions(int inTopic, int more, MetadataImage image) {
         Bounds.range("partitions", inTopic, 1, Bounds.MAX_PARTITIONS_PER_TOPIC);
-        Bounds.atMost("partitions in the cluster", image.partitions().size() + more, Bounds.MAX_PARTITIONS, Limit.PARTITIONS);
+        Bounds.atMost(
+                "partitions in the cluster", image.partitions().size() + more, Bounds.MAX_PARTITIONS, Limit.PARTITIONS);
     }
 
     private static MetaException notYet(List<Integer> awaited) {

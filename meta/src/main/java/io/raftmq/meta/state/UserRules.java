@@ -1,6 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.limit.Limit;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterUserRequest;
@@ -12,6 +11,7 @@ import io.raftmq.client.wire.proto.UserAction;
 import io.raftmq.client.wire.proto.UserInfo;
 import io.raftmq.client.wire.scram.Scram;
 import io.raftmq.client.wire.scram.Verifier;
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.NameSet;
@@ -113,7 +113,7 @@ final class UserRules {
                 names("group", before.groups(), more.getGroupsList(), less.getGroupsList()),
                 sealedSecret(before, request),
                 request.hasObserver() ? request.getObserver() : before.observer());
-        
+
         Bounds.atMost("grants", grants(user), Bounds.MAX_GRANTS_PER_USER, Limit.GRANTS);
         return user;
     }
@@ -170,7 +170,9 @@ final class UserRules {
                 .build();
     }
 
-static int grants(User user) { return user.send().patterns().size()
+    static int grants(User user) {
+        return user.send().patterns().size()
                 + user.receive().patterns().size()
-                + user.groups().patterns().size(); }
+                + user.groups().patterns().size();
+    }
 }

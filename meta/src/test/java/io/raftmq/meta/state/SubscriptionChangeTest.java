@@ -1,7 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.meta.limit.Limit;
-import io.raftmq.meta.limit.LimitUsage;
 import static io.raftmq.meta.state.Refusals.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +15,8 @@ import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.SubscriptionSets;
 import io.raftmq.meta.model.UnnamedFilter;
@@ -171,19 +171,21 @@ class SubscriptionChangeTest {
         assertThat(group().revision()).isEqualTo(1);
     }
 
-    @Test void filtersAndMembersAreMeasuredAgainstTheirLimits() {
-ImageUsage metadata = new ImageUsage();
-for (int i = 1; i <= 20; i++) {
-join("m" + i, "t=f" + i);
-metadata.measure(world.image, new LimitUsage());
-}
-LimitUsage usage = new LimitUsage();
-metadata.measure(world.image, usage);
-assertThat(usage.uses()).contains(new LimitUsage.Use(Limit.FILTERS, 20, 64, "group g on topic t"));
-assertThat(world.memory.limitUses(world.image)).containsExactly(new LimitUsage.Use(Limit.MEMBERS, 20, 10_000, "group g"));
-}
+    @Test
+    void filtersAndMembersAreMeasuredAgainstTheirLimits() {
+        ImageUsage metadata = new ImageUsage();
+        for (int i = 1; i <= 20; i++) {
+            join("m" + i, "t=f" + i);
+            metadata.measure(world.image, new LimitUsage());
+        }
+        LimitUsage usage = new LimitUsage();
+        metadata.measure(world.image, usage);
+        assertThat(usage.uses()).contains(new LimitUsage.Use(Limit.FILTERS, 20, 64, "group g on topic t"));
+        assertThat(world.memory.limitUses(world.image))
+                .containsExactly(new LimitUsage.Use(Limit.MEMBERS, 20, 10_000, "group g"));
+    }
 
-@Test
+    @Test
     void onlyUnusedFiltersMakeRoomForAnother() {
         IntStream.range(0, SubscriptionSets.MAX_FILTERS_PER_TOPIC).forEach(i -> join("m" + i, "t=f" + i));
         refused(ErrorCode.SUBSCRIPTION_CONFLICT, () -> join("more", "t=x"));

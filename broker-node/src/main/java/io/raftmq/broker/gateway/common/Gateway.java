@@ -1,7 +1,7 @@
 package io.raftmq.broker.gateway.common;
 
-import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.client.wire.proto.ClientInfo;
+import io.raftmq.meta.limit.LimitUsage;
 import java.io.IOException;
 import java.util.List;
 
@@ -15,6 +15,6 @@ public interface Gateway extends AutoCloseable {
     /** Open connections. */
     int connections();
 
-/** Adds the gateway's own limits. Called on any thread. */
-default void measure(LimitUsage usage) {}
+    /** Adds the gateway's own limits. Called on any thread. */
+    default void measure(LimitUsage usage) {}
 }

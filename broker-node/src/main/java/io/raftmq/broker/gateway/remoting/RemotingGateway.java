@@ -1,6 +1,5 @@
 package io.raftmq.broker.gateway.remoting;
 
-import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.config.Setting;
@@ -31,6 +30,7 @@ import io.raftmq.broker.net.PortListener;
 import io.raftmq.client.wire.proto.ClientInfo;
 import io.raftmq.client.wire.proto.GatewayConsumer;
 import io.raftmq.client.wire.proto.GatewayListenerInfo;
+import io.raftmq.meta.limit.LimitUsage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -111,9 +111,12 @@ public final class RemotingGateway implements Gateway {
         UnsupportedRequests.register(table);
     }
 
-    @Override public void measure(LimitUsage usage) { clients.measure(usage); }
+    @Override
+    public void measure(LimitUsage usage) {
+        clients.measure(usage);
+    }
 
-/** Returns the advertised port. */
+    /** Returns the advertised port. */
     private int listen(GatewayServices node, CommandDispatcher dispatcher, Listener of, boolean nameServer)
             throws IOException {
         RemotingProtocol protocol =

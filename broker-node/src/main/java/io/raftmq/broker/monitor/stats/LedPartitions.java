@@ -1,6 +1,5 @@
 package io.raftmq.broker.monitor.stats;
 
-import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.metrics.PartitionCounters;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
@@ -10,6 +9,7 @@ import io.raftmq.client.wire.proto.GroupStanding;
 import io.raftmq.client.wire.proto.LedPartition;
 import io.raftmq.client.wire.proto.TrafficReport;
 import io.raftmq.client.wire.proto.TrafficRequest;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
@@ -62,11 +62,12 @@ final class LedPartitions {
     }
 
     /** Adds the partitions' limits, from what {@link #collect} has read. */
-void measure(MetadataImage image, LimitUsage usage) {
-readers.forEach((id, reader) -> image.topic(id.topicUid()).ifPresent(topic -> reader.measure(topic.name(), image.featureLevel(), usage)));
-}
+    void measure(MetadataImage image, LimitUsage usage) {
+        readers.forEach((id, reader) -> image.topic(id.topicUid())
+                .ifPresent(topic -> reader.measure(topic.name(), image.featureLevel(), usage)));
+    }
 
-TrafficReport.Builder traffic(TrafficRequest request) {
+    TrafficReport.Builder traffic(TrafficRequest request) {
         countTraffic(id -> request.getTopicUid() == 0 || id.topicUid() == request.getTopicUid());
         return meter.report(request, System.currentTimeMillis());
     }

@@ -35,7 +35,7 @@ final class NodeReporter {
     private final LedPartitions partitions;
     private final Certificates certificates;
     private final HostProbe host;
-private final LimitSampler limits;
+    private final LimitSampler limits;
     private final Map<String, IntSupplier> connections;
     private final long startedMs = System.currentTimeMillis();
     private final long startedNanos = System.nanoTime();
@@ -49,14 +49,16 @@ private final LimitSampler limits;
         this.node = node;
         this.connections = connections;
         host = new HostProbe(node.store().logWrites(), startedNanos);
-        this.partitions = partitions; limits = new LimitSampler(node, partitions);
+        this.partitions = partitions;
+        limits = new LimitSampler(node, partitions);
     }
 
     NodeReport report() {
         MetadataImage image = node.image().get();
         NodeReport.Builder report = NodeReport.newBuilder();
         report.addAllPartitions(partitions.collect(image));
-        addDisk(report); report.addAllLimits(limits.sample(image, report.getLogBytes() + report.getStateBytes()));
+        addDisk(report);
+        report.addAllLimits(limits.sample(image, report.getLogBytes() + report.getStateBytes()));
         report.getDiskBuilder().addAllEarlyDeletions(SpaceLosses.of(report.getPartitionsList(), image));
         Runtime jvm = Runtime.getRuntime();
         report.setNodeId(node.config().nodeId())

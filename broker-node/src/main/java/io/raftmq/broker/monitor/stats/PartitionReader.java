@@ -1,10 +1,7 @@
 package io.raftmq.broker.monitor.stats;
 
-import io.raftmq.broker.partition.decide.StateUsage;
-import java.util.List;
-import java.util.function.Supplier;
-import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.decide.LimitMeter;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.query.GroupBacklog;
@@ -14,13 +11,16 @@ import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.PartitionStatus;
 import io.raftmq.client.wire.proto.GroupStanding;
 import io.raftmq.client.wire.proto.LedPartition;
+import io.raftmq.meta.limit.LimitUsage;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,8 @@ final class PartitionReader {
             LedPartition state,
             PartitionSample traffic,
             boolean hasRetries,
-            Map<Long, Long> storeTimes, List<LimitUsage.Use> limits) {}
+            Map<Long, Long> storeTimes,
+            List<LimitUsage.Use> limits) {}
 
     PartitionReader(PartitionRuntime partition, TrafficMeter meter) {
         this.meter = meter;
@@ -91,19 +92,26 @@ final class PartitionReader {
     }
 
     void measure(String topic, int featureLevel, LimitUsage usage) {
-Supplier<String> name = () -> "partition " + topic + "/" + partition.id().partition();
-partition.measure(usage, name);
-Reading known = last;
-if (known == null) { return; }
-for (LimitUsage.Use use : known.limits()) {
-// An idle partition is not read again when the level rises.
-if (StateUsage.applies(use.limit(), featureLevel)) {
-usage.add(use.limit(), use.used(), use.max(), () -> use.subject().isEmpty() ? name.get() : use.subject() + " in " + name.get());
-}
-}
-}
+        Supplier<String> name =
+                () -> "partition " + topic + "/" + partition.id().partition();
+        partition.measure(usage, name);
+        Reading known = last;
+        if (known == null) {
+            return;
+        }
+        for (LimitUsage.Use use : known.limits()) {
+            // An idle partition is not read again when the level rises.
+            if (LimitMeter.applies(use.limit(), featureLevel)) {
+                usage.add(
+                        use.limit(),
+                        use.used(),
+                        use.max(),
+                        () -> use.subject().isEmpty() ? name.get() : use.subject() + " in " + name.get());
+            }
+        }
+    }
 
-/** Passes the last reading to the traffic meter. */
+    /** Passes the last reading to the traffic meter. */
     void countTraffic() {
         Reading known = last;
         if (known != null) {
@@ -172,7 +180,8 @@ usage.add(use.limit(), use.used(), use.max(), () -> use.subject().isEmpty() ? na
                         state.getOldestStoreTimeMs(),
                         state.getPendingTimers(),
                         Map.copyOf(positions));
-                last = new Reading(appliedIndex, state.build(), traffic, hasRetries, storeTimes, StateUsage.of(leader.leader()));
+                last = new Reading(
+                        appliedIndex, state.build(), traffic, hasRetries, storeTimes, LimitMeter.of(leader.leader()));
                 done.complete(true);
             }
         }

@@ -1,7 +1,7 @@
 package io.raftmq.broker.monitor.stats;
 
-import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.replica.disk.DiskPressure;
@@ -14,7 +14,8 @@ import java.util.function.Supplier;
 
 /** The parts of a node that statistics are read from. */
 public record StatsSources(
-        BrokerConfig config, LiveSettings settings,
+        BrokerConfig config,
+        LiveSettings settings,
         Supplier<MetadataImage> image,
         RaftStore store,
         Partitions partitions,

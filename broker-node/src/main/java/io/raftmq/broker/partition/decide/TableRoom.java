@@ -2,6 +2,9 @@ package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
+import java.util.function.Supplier;
 
 /** How full a group's table of outstanding messages is in memory. */
 record TableRoom(ConsumerGroup group, PartitionLimits limits) {
@@ -42,6 +45,25 @@ record TableRoom(ConsumerGroup group, PartitionLimits limits) {
 
     int messagesAbove(int percent) {
         return group.outstanding().residentMessages() - share(limits.maxOutstandingMessages(), percent);
+    }
+
+    /** Parked messages count only while a message group is blocked: a healthy FIFO backlog fills the table too. */
+    void measure(LimitUsage usage) {
+        Supplier<String> name = () -> "group " + group.name();
+        int parkedMessages = group.lanes().residentParkedMessages();
+        int parkedRuns = group.lanes().residentParkedRuns();
+        int runs = group.outstanding().residentRuns() - parkedRuns;
+        usage.add(
+                Limit.OUTSTANDING_MESSAGES,
+                group.outstanding().residentMessages() - parkedMessages,
+                limits.maxOutstandingMessages(),
+                name);
+        usage.add(Limit.OUTSTANDING_RUNS, runs, limits.maxOutstandingRuns(), name);
+        usage.add(Limit.OUTSTANDING_RUNS, runs - group.outstanding().leasedRuns(), maxWaitingRuns(), name);
+        if (group.lanes().counts().blocked() > 0) {
+            usage.add(Limit.PARKED_MESSAGES, parkedMessages, limits.maxOutstandingMessages(), name);
+            usage.add(Limit.PARKED_MESSAGES, parkedRuns, maxWaitingRuns(), name);
+        }
     }
 
     private int maxWaitingRuns() {

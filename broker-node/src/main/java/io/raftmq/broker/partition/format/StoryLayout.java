@@ -37,9 +37,10 @@ public final class StoryLayout {
     public static final int GENERATION = 1 << 16;
     public static final int BLOCK = 1 << 8;
     static final int MOST_EVENTS = 200;
-/** Retained messages for each generation that is kept, so that the history stays a small share of the disk. */
-static final long BYTES_PER_GENERATION = 64 << 20;
-static final int MAX_GENERATIONS = 32;
+    /** Retained messages for each generation that is kept, so that the history stays a small share of the disk. */
+    static final long BYTES_PER_GENERATION = 64 << 20;
+
+    static final int MAX_GENERATIONS = 32;
 
     private static final byte FAILURE = 0x41;
     private static final byte EVENT = 0x42;
@@ -51,8 +52,8 @@ static final int MAX_GENERATIONS = 32;
     private StoryLayout() {}
 
     /** @param retainedBytes of the partition's messages; 0 keeps one generation, as 0.2.0 does */
-public static void put(StateWriter out, long number, ConsumerGroup group, Event event, long retainedBytes) {
-long kept = Math.max(1, Math.min(MAX_GENERATIONS, retainedBytes / BYTES_PER_GENERATION));
+    public static void put(StateWriter out, long number, ConsumerGroup group, Event event, long retainedBytes) {
+        long kept = Math.max(1, Math.min(MAX_GENERATIONS, retainedBytes / BYTES_PER_GENERATION));
         long generation = number / GENERATION;
         if (number % GENERATION == 0 && generation > kept) {
             out.deleteRange(event(0, 0, 0, 0), event(generation - kept, 0, 0, 0));
@@ -91,15 +92,15 @@ long kept = Math.max(1, Math.min(MAX_GENERATIONS, retainedBytes / BYTES_PER_GENE
     }
 
     private static long oldestGeneration(StateReader from, long last) {
-long[] oldest = {last};
-from.scan(event(Math.max(0, last - MAX_GENERATIONS), 0, 0, 0), event(last + 1, 0, 0, 0), (key, value) -> {
-oldest[0] = ByteBuffer.wrap(key).getInt(1);
-return false;
-});
-return oldest[0];
-}
+        long[] oldest = {last};
+        from.scan(event(Math.max(0, last - MAX_GENERATIONS), 0, 0, 0), event(last + 1, 0, 0, 0), (key, value) -> {
+            oldest[0] = ByteBuffer.wrap(key).getInt(1);
+            return false;
+        });
+        return oldest[0];
+    }
 
-/** Gathers the latest events of the first offset that has any in [begin, end); answers the offset after it, or -1. */
+    /** Gathers the latest events of the first offset that has any in [begin, end); answers the offset after it, or -1. */
     private static long gather(StateReader from, byte[] begin, byte[] end, List<Numbered> found) {
         long[] first = {-1};
         int[] gathered = {0};

@@ -225,9 +225,9 @@ public final class StatePersister implements Changes {
     @Override
     public void told(long number, ConsumerGroup group, Event event) {
         PartitionHead head = state.head;
-// Ledgers begin at feature level 4. Until then replay must store what 0.2.0 stores.
-long retainedBytes = head.keepsLedgers() ? head.storedBytes() - head.trimmedBytes() : 0;
-StoryLayout.put(out, number, group, event, retainedBytes);
+        // Ledgers begin at feature level 4. Until then replay must store what 0.2.0 stores.
+        long retainedBytes = head.keepsLedgers() ? head.storedBytes() - head.trimmedBytes() : 0;
+        StoryLayout.put(out, number, group, event, retainedBytes);
     }
 
     @Override

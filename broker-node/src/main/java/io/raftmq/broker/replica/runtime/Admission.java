@@ -1,10 +1,10 @@
 package io.raftmq.broker.replica.runtime;
 
 import io.raftmq.meta.limit.Limit;
-import java.util.function.Supplier;
 import io.raftmq.meta.limit.LimitUsage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** Bounds the requests that one partition holds unanswered, by count and by bytes. Thread-safe. */
 final class Admission {
@@ -35,11 +35,11 @@ final class Admission {
     }
 
     void measure(LimitUsage usage, int parkedPolls, Supplier<String> partition) {
-usage.add(Limit.PARTITION_REQUESTS, Math.max(0, requests.get() - parkedPolls), maxRequests, partition);
-usage.add(Limit.PARTITION_BYTES, bytes.get(), maxBytes, partition);
-}
+        usage.add(Limit.PARTITION_REQUESTS, Math.max(0, requests.get() - parkedPolls), maxRequests, partition);
+        usage.add(Limit.PARTITION_BYTES, bytes.get(), maxBytes, partition);
+    }
 
-int requests() {
+    int requests() {
         return requests.get();
     }
 }

@@ -467,7 +467,8 @@ public final class LeaderContext {
 
     /** Tries the poll, and parks it if there is nothing yet. */
     public void attemptOrPark(Poll poll) {
-        if (poll.attempt(this, false) == Poll.Attempt.WAITING ) { polls.parkOrAnswer(poll, this);
+        if (poll.attempt(this, false) == Poll.Attempt.WAITING) {
+            polls.parkOrAnswer(poll, this);
         }
     }
 }

@@ -1,15 +1,15 @@
 package io.raftmq.broker.replica.runtime;
 
-import java.util.Collections;
-import java.util.Objects;
-import java.util.Deque;
-import java.util.Iterator;
-import java.util.Map;
-import java.util.HashMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,9 +29,10 @@ final class ParkedPolls {
 
     private final int bound;
     private Deque<Poll> waiting = new ArrayDeque<>();
-/** Counted only at the bound, and again after polls have left. */
-private final Map<String, Integer> byGroup = new HashMap<>();
-private volatile int size;
+    /** Counted only at the bound, and again after polls have left. */
+    private final Map<String, Integer> byGroup = new HashMap<>();
+
+    private volatile int size;
 
     ParkedPolls(int bound) {
         this.bound = bound;
@@ -39,43 +40,67 @@ private volatile int size;
 
     /** Parks a poll; at the bound it returns false. */
     boolean park(Poll poll) {
-        if (waiting.size() >= bound) { return false; }
-waiting.add(poll);
-changed();
-return true;
-}
+        if (waiting.size() >= bound) {
+            return false;
+        }
+        waiting.add(poll);
+        changed();
+        return true;
+    }
 
-/** At the bound: parks the poll in place of the newest one of a group that has more. Returns the one that is left without a place. */
-Poll displace(Poll poll) {
-if (byGroup.isEmpty()) { waiting.forEach(each -> byGroup.merge(groupOf(each), 1, Integer::sum)); }
-Map.Entry<String, Integer> largest = Collections.max(byGroup.entrySet(), Map.Entry.comparingByValue());
-if (largest.getValue() <= byGroup.getOrDefault(groupOf(poll), 0) + 1) { return poll; }
-for (Iterator<Poll> newestFirst = waiting.descendingIterator(); newestFirst.hasNext(); ) {
-Poll displaced = newestFirst.next();
-if (groupOf(displaced).equals(largest.getKey())) {
-newestFirst.remove();
-waiting.add(poll);
-byGroup.merge(groupOf(displaced), -1, Integer::sum);
-byGroup.merge(groupOf(poll), 1, Integer::sum);
-return displaced; } } return poll;
-}
+    /** At the bound: parks the poll in place of the newest one of a group that has more. Returns the one that is left without a place. */
+    Poll displace(Poll poll) {
+        if (byGroup.isEmpty()) {
+            waiting.forEach(each -> byGroup.merge(groupOf(each), 1, Integer::sum));
+        }
+        Map.Entry<String, Integer> largest = Collections.max(byGroup.entrySet(), Map.Entry.comparingByValue());
+        if (largest.getValue() <= byGroup.getOrDefault(groupOf(poll), 0) + 1) {
+            return poll;
+        }
+        for (Iterator<Poll> newestFirst = waiting.descendingIterator(); newestFirst.hasNext(); ) {
+            Poll displaced = newestFirst.next();
+            if (groupOf(displaced).equals(largest.getKey())) {
+                newestFirst.remove();
+                waiting.add(poll);
+                byGroup.merge(groupOf(displaced), -1, Integer::sum);
+                byGroup.merge(groupOf(poll), 1, Integer::sum);
+                return displaced;
+            }
+        }
+        return poll;
+    }
 
-/** Parks a poll. At the bound, it or the one that it displaces is answered. */
-void parkOrAnswer(Poll poll, LeaderContext context) {
-if (park(poll)) { return; }
-Poll surplus = displace(poll);
-if (surplus.call().isOpen()) { attempt(surplus, context, true); } else { surplus.call().abandon(); }
-}
+    /** Parks a poll. At the bound, it or the one that it displaces is answered. */
+    void parkOrAnswer(Poll poll, LeaderContext context) {
+        if (park(poll)) {
+            return;
+        }
+        Poll surplus = displace(poll);
+        if (surplus.call().isOpen()) {
+            attempt(surplus, context, true);
+        } else {
+            surplus.call().abandon();
+        }
+    }
 
-/** Polls that wait each for itself, such as reads by offset, count as one group. */
-private static String groupOf(Poll poll) { return Objects.requireNonNullElse(poll.sharesFate(), ""); }
+    /** Polls that wait each for itself, such as reads by offset, count as one group. */
+    private static String groupOf(Poll poll) {
+        return Objects.requireNonNullElse(poll.sharesFate(), "");
+    }
 
-private void changed() { size = waiting.size(); byGroup.clear(); }
+    private void changed() {
+        size = waiting.size();
+        byGroup.clear();
+    }
 
-/** On any thread. */
-int size() { return size; }
+    /** On any thread. */
+    int size() {
+        return size;
+    }
 
-int bound() { return bound; }
+    int bound() {
+        return bound;
+    }
 
     /** Tries every poll; those that go on waiting keep their order. Polls whose asker is gone are dropped unanswered. */
     void tryAll(LeaderContext context, long nowNanos) {
@@ -99,7 +124,8 @@ int bound() { return bound; }
                     hopeless.add(poll.sharesFate());
                 }
             }
-        } changed();
+        }
+        changed();
     }
 
     /** One that meets a fault keeps neither the others nor the partition from going on. */
@@ -136,7 +162,8 @@ int bound() { return bound; }
     /** Takes all of them out. */
     void drain(Consumer<Poll> taker) {
         List<Poll> all = new ArrayList<>(waiting);
-        waiting.clear(); changed();
+        waiting.clear();
+        changed();
         all.forEach(taker);
     }
 }

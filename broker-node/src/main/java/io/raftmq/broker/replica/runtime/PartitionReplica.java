@@ -64,9 +64,11 @@ final class PartitionReplica {
     }
 
     /** Other threads may read only their size and bound. */
-ParkedPolls polls() { return polls; }
+    ParkedPolls polls() {
+        return polls;
+    }
 
-/** The thread that owns the state. */
+    /** The thread that owns the state. */
     EventExecutor loop() {
         return loop;
     }

@@ -1,7 +1,5 @@
 package io.raftmq.broker.replica.runtime;
 
-import io.raftmq.meta.limit.Limit;
-import io.raftmq.meta.limit.LimitUsage;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
@@ -12,6 +10,8 @@ import io.raftmq.broker.partition.model.group.LaneCounts;
 import io.raftmq.broker.partition.result.RetryCounts;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ElectionCause;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.LeaderHeard;
 import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.GroupId;
@@ -130,13 +130,13 @@ public final class PartitionRuntime implements GroupListener {
     }
 
     /** Adds the limits on waiting requests. */
-public void measure(LimitUsage usage, Supplier<String> name) {
-ParkedPolls polls = replica.polls();
-usage.add(Limit.LONG_POLLS, polls.size(), polls.bound(), name);
-admission.measure(usage, polls.size(), name);
-}
+    public void measure(LimitUsage usage, Supplier<String> name) {
+        ParkedPolls polls = replica.polls();
+        usage.add(Limit.LONG_POLLS, polls.size(), polls.bound(), name);
+        admission.measure(usage, polls.size(), name);
+    }
 
-/** Requests that wait for their answers. */
+    /** Requests that wait for their answers. */
     public int waitingRequests() {
         return admission.requests();
     }

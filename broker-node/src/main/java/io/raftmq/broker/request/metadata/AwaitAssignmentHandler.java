@@ -1,7 +1,5 @@
 package io.raftmq.broker.request.metadata;
 
-import io.raftmq.meta.limit.Limit;
-import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.cluster.ImageWaits;
@@ -9,6 +7,8 @@ import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AwaitAssignmentRequest;
 import io.raftmq.client.wire.proto.AwaitAssignmentResponse;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.AssignmentAnswers;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
@@ -53,9 +53,11 @@ final class AwaitAssignmentHandler implements ApiHandler<AwaitAssignmentRequest>
         });
     }
 
-    void measure(LimitUsage usage) { usage.add(Limit.ASSIGNMENT_POLLS, waiting.get(), MAX_WAITING); }
+    void measure(LimitUsage usage) {
+        usage.add(Limit.ASSIGNMENT_POLLS, waiting.get(), MAX_WAITING);
+    }
 
-/** A group that is gone is news too, unless nothing was known of it. */
+    /** A group that is gone is news too, unless nothing was known of it. */
     private static boolean isNews(MetadataImage image, AwaitAssignmentRequest request) {
         return image.group(request.getGroup())
                 .map(group -> image.assignment(group).version() > request.getKnownVersion())

@@ -41,7 +41,9 @@ public final class MetadataHandlers {
                         forwarder,
                         node.links(),
                         node.config().limits().requestTimeout()));
-        AwaitAssignmentHandler assignments = new AwaitAssignmentHandler(node.images()); node.counters().limits().add(assignments::measure); table.put(ApiKey.AWAIT_ASSIGNMENT, assignments);
+        AwaitAssignmentHandler assignments = new AwaitAssignmentHandler(node.images());
+        node.counters().limits().add(assignments::measure);
+        table.put(ApiKey.AWAIT_ASSIGNMENT, assignments);
     }
 
     private static <Q extends Message> void passOn(ApiTable table, ApiKey<Q, ?> api, MetadataForwarder forwarder) {

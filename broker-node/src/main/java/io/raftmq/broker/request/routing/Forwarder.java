@@ -1,7 +1,5 @@
 package io.raftmq.broker.request.routing;
 
-import io.raftmq.meta.limit.Limit;
-import io.raftmq.meta.limit.LimitUsage;
 import com.google.protobuf.Message;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
@@ -12,6 +10,8 @@ import io.raftmq.broker.api.Response;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ForwardRequest;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.Endpoint;
 import java.time.Duration;
 import java.util.Map;
@@ -66,5 +66,11 @@ final class Forwarder {
         return poll;
     }
 
-void measure(LimitUsage usage, int nodeId) { polls.forEach((to, open) -> usage.add(Limit.FORWARDED_POLLS, open.used(), PollLinks.MAX_POLLS, () -> "the link from node " + nodeId + " to " + to)); }
+    void measure(LimitUsage usage, int nodeId) {
+        polls.forEach((to, open) -> usage.add(
+                Limit.FORWARDED_POLLS,
+                open.used(),
+                PollLinks.MAX_POLLS,
+                () -> "the link from node " + nodeId + " to " + to));
+    }
 }

@@ -1,6 +1,7 @@
 package io.raftmq.broker.request.routing;
 
 import java.util.Arrays;
+
 /**
  * Spreads the long polls for one other node over links. A node stops reading a connection at its {@code net.max-in-flight}, so
  * further links are opened when the first ones are full. Thread-safe.
@@ -30,5 +31,7 @@ final class PollLinks {
         polls[link]--;
     }
 
-synchronized int used() { return Arrays.stream(polls).sum(); }
+    synchronized int used() {
+        return Arrays.stream(polls).sum();
+    }
 }

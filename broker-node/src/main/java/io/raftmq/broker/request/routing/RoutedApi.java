@@ -1,6 +1,5 @@
 package io.raftmq.broker.request.routing;
 
-import io.raftmq.meta.limit.LimitUsage;
 import com.google.protobuf.Message;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.api.BrokerApi;
@@ -16,6 +15,7 @@ import io.raftmq.broker.net.RequestHandler;
 import io.raftmq.broker.net.RequestMemory;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.LeaderHeard;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
@@ -134,5 +134,7 @@ public final class RoutedApi implements BrokerApi {
         return call.result();
     }
 
-public void measure(LimitUsage usage) { forwarder.measure(usage, nodeId); }
+    public void measure(LimitUsage usage) {
+        forwarder.measure(usage, nodeId);
+    }
 }

@@ -1,11 +1,11 @@
 package io.raftmq.broker.web.http;
 
 import io.netty.channel.Channel;
-import io.raftmq.meta.limit.Limit;
-import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.api.Recipient;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -80,9 +80,11 @@ final class Dispatch {
                 .exceptionally(thrown -> plain(request, HttpError.of(thrown)));
     }
 
-    void measure(LimitUsage usage) { usage.add(Limit.HTTP_REQUESTS, inFlight.get(), maxInFlight); }
+    void measure(LimitUsage usage) {
+        usage.add(Limit.HTTP_REQUESTS, inFlight.get(), maxInFlight);
+    }
 
-/** Bounds the requests in flight, so that they cannot occupy every connection. */
+    /** Bounds the requests in flight, so that they cannot occupy every connection. */
     private CompletableFuture<WebResponse> counted(Received request, Callable<CompletableFuture<WebResponse>> work) {
         boolean full = inFlight.incrementAndGet() > maxInFlight;
         CompletableFuture<WebResponse> result = full

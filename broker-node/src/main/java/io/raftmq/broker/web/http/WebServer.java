@@ -1,6 +1,5 @@
 package io.raftmq.broker.web.http;
 
-import io.raftmq.meta.limit.LimitUsage;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -15,6 +14,7 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.web.inprocess.InProcessClients;
 import io.raftmq.client.wire.scram.ClusterKey;
+import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.store.EventLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -46,7 +46,7 @@ public final class WebServer implements AutoCloseable {
     private final PortTls tls;
     private final EventLoops loops;
     private final Gate gate;
-private final Dispatch dispatch;
+    private final Dispatch dispatch;
     private final Channel listener;
 
     /**
@@ -149,5 +149,7 @@ private final Dispatch dispatch;
         }
     }
 
-public void measure(LimitUsage usage) { dispatch.measure(usage); }
+    public void measure(LimitUsage usage) {
+        dispatch.measure(usage);
+    }
 }

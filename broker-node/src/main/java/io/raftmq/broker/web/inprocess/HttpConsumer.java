@@ -72,9 +72,12 @@ final class HttpConsumer {
         this.ticks = loop.scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
     }
 
-    private void tick() { consumer.tick(); receipts.expire(caller.nowMs()); }
+    private void tick() {
+        consumer.tick();
+        receipts.expire(caller.nowMs());
+    }
 
-private static GroupStart start(SimpleConsumerOptions options) {
+    private static GroupStart start(SimpleConsumerOptions options) {
         Instant time = options.startFrom().time();
         StartFrom from = switch (options.startFrom().kind()) {
             case EARLIEST -> StartFrom.START_EARLIEST;

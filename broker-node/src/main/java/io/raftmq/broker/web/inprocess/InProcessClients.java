@@ -1,8 +1,6 @@
 package io.raftmq.broker.web.inprocess;
 
 import io.netty.channel.Channel;
-import io.raftmq.meta.limit.Limit;
-import io.raftmq.meta.limit.LimitUsage;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Principal;
@@ -24,6 +22,8 @@ import io.raftmq.client.net.Endpoint;
 import io.raftmq.client.net.Transport;
 import io.raftmq.client.runtime.EmbeddedClients;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class InProcessClients implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration IDLE = Duration.ofSeconds(30);
     private static final int MAX_CLOSING = 1_024;
-private static final int KEPT_PRODUCERS = 1_024;
+    private static final int KEPT_PRODUCERS = 1_024;
 
     private static final ProducerOptions PRODUCER = ProducerOptions.builder()
             .deliveryTimeout(TIMEOUT)
@@ -76,7 +76,8 @@ private static final int KEPT_PRODUCERS = 1_024;
 
     /** The host and port are this node's, and appear in error messages. */
     public InProcessClients(GatewayServices node, String host, int port) {
-        this.node = node; this.consumers = new Pool<>(node.config().http().maxConnections(), HttpConsumer::close);
+        this.node = node;
+        this.consumers = new Pool<>(node.config().http().maxConnections(), HttpConsumer::close);
         this.workers = new Workers(node.config());
         this.self = new Endpoint(host, port);
     }
@@ -126,9 +127,11 @@ private static final int KEPT_PRODUCERS = 1_024;
         return started;
     }
 
-    public void measure(LimitUsage usage) { usage.add(Limit.HTTP_CONSUMERS, consumers.size(), node.config().http().maxConnections()); }
+    public void measure(LimitUsage usage) {
+        usage.add(Limit.HTTP_CONSUMERS, consumers.size(), node.config().http().maxConnections());
+    }
 
-/** Returns how many have left their groups. */
+    /** Returns how many have left their groups. */
     int closeIdleConsumers(Duration idle) {
         return consumers.closeIdle(idle, Integer.MAX_VALUE, HttpConsumer::isBusy);
     }

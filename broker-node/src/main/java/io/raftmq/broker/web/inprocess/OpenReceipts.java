@@ -25,9 +25,11 @@ final class OpenReceipts {
     }
 
     /** Receipts that were settled through another node would otherwise stay. */
-synchronized void expire(long nowMs) { deadlines.values().removeIf(deadlineMs -> deadlineMs <= nowMs); }
+    synchronized void expire(long nowMs) {
+        deadlines.values().removeIf(deadlineMs -> deadlineMs <= nowMs);
+    }
 
-synchronized boolean anyAt(long nowMs) {
+    synchronized boolean anyAt(long nowMs) {
         return deadlines.values().stream().anyMatch(deadlineMs -> deadlineMs > nowMs);
     }
 }

@@ -1,7 +1,5 @@
 package io.raftmq.broker.web.inprocess;
 
-import io.raftmq.broker.api.CallFailedException;
-import io.raftmq.client.wire.ErrorCode;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -14,7 +12,6 @@ import java.util.function.Supplier;
 
 /** Keeps producers or consumers between requests, since each costs a metadata write. Bounded; closes idle ones. Thread-safe. */
 final class Pool<K, V> {
-    
 
     private final class Entry {
         final V value;
@@ -33,10 +30,10 @@ final class Pool<K, V> {
     private final Map<K, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
     /**
- * @param capacity exceeded only by values in use, which the limit on HTTP requests in flight bounds
- * @param closer must not block
- */
-Pool(int capacity, Consumer<V> closer) {
+     * @param capacity exceeded only by values in use, which the limit on HTTP requests in flight bounds
+     * @param closer must not block
+     */
+    Pool(int capacity, Consumer<V> closer) {
         this.capacity = capacity;
         this.closer = closer;
     }
@@ -54,7 +51,8 @@ Pool(int capacity, Consumer<V> closer) {
     private synchronized Entry acquire(K key, Supplier<V> create) {
         Entry entry = entries.get(key);
         if (entry == null) {
-            if (entries.size() >= capacity) { closeIdle(Duration.ZERO, entries.size() - capacity + 1);
+            if (entries.size() >= capacity) {
+                closeIdle(Duration.ZERO, entries.size() - capacity + 1);
             }
             entry = new Entry(create.get());
             entries.put(key, entry);
@@ -68,9 +66,11 @@ Pool(int capacity, Consumer<V> closer) {
         entry.users--;
     }
 
-    synchronized int size() { return entries.size(); }
+    synchronized int size() {
+        return entries.size();
+    }
 
-synchronized void forEach(Consumer<V> action) {
+    synchronized void forEach(Consumer<V> action) {
         entries.values().forEach(entry -> action.accept(entry.value));
     }
 

@@ -51,13 +51,16 @@ class ParkedPollsTest {
         assertThat(msToNext(billing, new Waiting(NOW_MS + 100, "billing"))).isEqualTo(300);
     }
 
-@Test void atTheBoundTheGroupWithTheMostPollsMakesRoom() {
-ParkedPolls parked = new ParkedPolls(4);
-for (int i = 0; i < 4; i++) { parked.park(new Waiting(i, "greedy")); }
-assertThat(parked.displace(new Waiting(4, "greedy"))).isEqualTo(new Waiting(4, "greedy"));
-assertThat(parked.displace(new Waiting(5, "billing"))).isEqualTo(new Waiting(3, "greedy"));
-assertThat(parked.displace(new Waiting(6, null))).isEqualTo(new Waiting(2, "greedy"));
-assertThat(parked.displace(new Waiting(7, "billing"))).isEqualTo(new Waiting(7, "billing"));
-assertThat(parked.size()).isEqualTo(4);
-}
+    @Test
+    void atTheBoundTheGroupWithTheMostPollsMakesRoom() {
+        ParkedPolls parked = new ParkedPolls(4);
+        for (int i = 0; i < 4; i++) {
+            parked.park(new Waiting(i, "greedy"));
+        }
+        assertThat(parked.displace(new Waiting(4, "greedy"))).isEqualTo(new Waiting(4, "greedy"));
+        assertThat(parked.displace(new Waiting(5, "billing"))).isEqualTo(new Waiting(3, "greedy"));
+        assertThat(parked.displace(new Waiting(6, null))).isEqualTo(new Waiting(2, "greedy"));
+        assertThat(parked.displace(new Waiting(7, "billing"))).isEqualTo(new Waiting(7, "billing"));
+        assertThat(parked.size()).isEqualTo(4);
+    }
 }

@@ -1,6 +1,5 @@
 package io.raftmq.broker.gateway.remoting.cluster;
 
-import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
@@ -10,6 +9,7 @@ import io.raftmq.client.wire.proto.GatewayClientChanges;
 import io.raftmq.client.wire.proto.GatewayConsumer;
 import io.raftmq.client.wire.proto.GatewayStatusRequest;
 import io.raftmq.client.wire.proto.GatewaySubscription;
+import io.raftmq.meta.limit.LimitUsage;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -342,5 +342,7 @@ public final class ClientDirectory {
         }
     }
 
-public synchronized void measure(LimitUsage usage) { local.measure(usage); }
+    public synchronized void measure(LimitUsage usage) {
+        local.measure(usage);
+    }
 }

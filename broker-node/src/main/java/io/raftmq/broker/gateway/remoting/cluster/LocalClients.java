@@ -1,7 +1,5 @@
 package io.raftmq.broker.gateway.remoting.cluster;
 
-import io.raftmq.meta.limit.Limit;
-import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
@@ -10,6 +8,8 @@ import io.raftmq.client.wire.proto.GatewayClient;
 import io.raftmq.client.wire.proto.GatewayClientChanges;
 import io.raftmq.client.wire.proto.GatewayConsumer;
 import io.raftmq.client.wire.proto.GatewayStatusRequest;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -151,9 +151,11 @@ final class LocalClients {
                 .sum();
     }
 
-    void measure(LimitUsage usage) { usage.add(Limit.CLASSIC_SUBSCRIPTIONS, bytes, MAX_BYTES); }
+    void measure(LimitUsage usage) {
+        usage.add(Limit.CLASSIC_SUBSCRIPTIONS, bytes, MAX_BYTES);
+    }
 
-List<GatewayClient> silent() {
+    List<GatewayClient> silent() {
         long now = System.nanoTime();
         return clients.values().stream()
                 .flatMap(entry -> entry.connections.values().stream())

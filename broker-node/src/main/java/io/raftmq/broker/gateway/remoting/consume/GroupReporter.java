@@ -1,6 +1,5 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import io.raftmq.meta.model.SubscriptionSets;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.filter.RocketMqFilters;
@@ -20,6 +19,7 @@ import io.raftmq.client.wire.proto.ClassicMembers;
 import io.raftmq.client.wire.proto.ClassicSubscription;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
+import io.raftmq.meta.model.SubscriptionSets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,7 +51,7 @@ final class GroupReporter {
     private static final int MAX_IN_FLIGHT = 64;
     private static final int MAX_MEMBERS = 10_000;
     private static final int MAX_TOPICS = 1_000;
-    
+
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9_.%|-]+");
     private static final Pattern NOT_ASCII = Pattern.compile("[^\\p{Graph} ]");
 
