@@ -12,6 +12,7 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.FetchRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
@@ -66,7 +67,7 @@ class LimitsTest {
                         SingleNode.start(Nodes.config(1, dir, Map.of("net.max-connections-per-address", "100")));
                 RaftMqClient client = connect(node)) {
             for (int i = 0; i < 80; i++) {
-                fleet.add(new Socket("127.0.0.1", node.node.clientPort()));
+                fleet.add(new Socket(InetAddress.getLoopbackAddress(), node.node.clientPort()));
             }
             Nodes.await("the warning", () -> warnings(client).toString().contains("address 127.0.0.1 has"));
             var out = new ByteArrayOutputStream();

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 public final class LimitSources {
     private final List<Consumer<LimitUsage>> sources = new CopyOnWriteArrayList<>();
 
-    /** @param source called on the statistics thread for each report; must not block */
+    /** The source is called on the statistics thread for each report, and must not block. */
     public void add(Consumer<LimitUsage> source) {
         sources.add(source);
     }

@@ -9,14 +9,14 @@ import java.util.function.Supplier;
 public final class LimitUsage {
     private final Map<Limit, Use> fullest = new EnumMap<>(Limit.class);
 
-    /** @param subject who uses it, such as "group billing"; empty for the node or partition that was measured */
+    /** The subject is who uses it, such as "group billing"; empty for the node or partition that was measured */
     public record Use(Limit limit, long used, long max, String subject) {}
 
     public void add(Limit limit, long used, long max) {
         add(limit, used, max, () -> "");
     }
 
-    /** @param subject called at once, and only if this instance is the fullest so far */
+    /** The subject is evaluated at once, and only if this instance is the fullest so far */
     public void add(Limit limit, long used, long max, Supplier<String> subject) {
         Use known = fullest.get(limit);
         if (max > 0 && (known == null || (double) used / max > (double) known.used() / known.max())) {

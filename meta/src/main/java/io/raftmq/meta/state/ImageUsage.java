@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /** Measures the metadata against its limits. Topics, groups and users are scanned again only after a change. Used by one thread. */
 public final class ImageUsage {
-    private static final Supplier<String> CLUSTER = () -> "the cluster";
+    private static final String CLUSTER = "the cluster";
 
     private final Scan topics = new Scan();
     private final Scan groups = new Scan();
@@ -34,17 +34,17 @@ public final class ImageUsage {
     }
 
     public void measure(MetadataImage image, LimitUsage usage) {
-        usage.add(Limit.NODES, image.nodes().size(), Bounds.MAX_NODES, CLUSTER);
-        usage.add(Limit.TOPICS, image.topics().size(), Bounds.MAX_TOPICS, CLUSTER);
-        usage.add(Limit.PARTITIONS, image.partitions().size(), Bounds.MAX_PARTITIONS, CLUSTER);
+        usage.add(Limit.NODES, image.nodes().size(), Bounds.MAX_NODES, () -> CLUSTER);
+        usage.add(Limit.TOPICS, image.topics().size(), Bounds.MAX_TOPICS, () -> CLUSTER);
+        usage.add(Limit.PARTITIONS, image.partitions().size(), Bounds.MAX_PARTITIONS, () -> CLUSTER);
         usage.add(
                 Limit.GROUPS,
                 Math.max(image.groups().size(), image.groupSettings().size()),
                 Bounds.MAX_GROUPS,
-                CLUSTER);
-        usage.add(Limit.USERS, image.users().size(), Bounds.MAX_USERS, CLUSTER);
-        usage.add(Limit.QUOTAS, image.quotas().size(), Bounds.MAX_QUOTAS, CLUSTER);
-        usage.add(Limit.OVERRIDES, image.overrides().size(), OverrideRules.MAX_OVERRIDES, CLUSTER);
+                () -> CLUSTER);
+        usage.add(Limit.USERS, image.users().size(), Bounds.MAX_USERS, () -> CLUSTER);
+        usage.add(Limit.QUOTAS, image.quotas().size(), Bounds.MAX_QUOTAS, () -> CLUSTER);
+        usage.add(Limit.OVERRIDES, image.overrides().size(), OverrideRules.MAX_OVERRIDES, () -> CLUSTER);
         usage.addAll(topics.of(image.topics(), to -> measureTopics(image, to)));
         usage.addAll(groups.of(image.groups(), to -> measureGroups(image, to)));
         usage.addAll(users.of(image.users(), to -> measureUsers(image, to)));
@@ -84,7 +84,7 @@ public final class ImageUsage {
                 largestGroup = " (largest: group " + group.name() + ")";
             }
         }
-        String subject = CLUSTER.get() + largestGroup;
+        String subject = CLUSTER + largestGroup;
         usage.add(Limit.SUBSCRIPTION_SIZE, total, Bounds.MAX_SUBSCRIPTION_CHARS, () -> subject);
     }
 

@@ -51,7 +51,7 @@ public final class StoryLayout {
 
     private StoryLayout() {}
 
-    /** @param retainedBytes of the partition's messages; 0 keeps one generation, as 0.2.0 does */
+    /** Stores an event. With {@code retainedBytes} of 0 it keeps one generation, as 0.2.0 does. */
     public static void put(StateWriter out, long number, ConsumerGroup group, Event event, long retainedBytes) {
         long kept = Math.max(1, Math.min(MAX_GENERATIONS, retainedBytes / BYTES_PER_GENERATION));
         long generation = number / GENERATION;
