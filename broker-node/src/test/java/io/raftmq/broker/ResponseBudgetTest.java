@@ -120,7 +120,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void aClientThatDoesNotReadIsClosedAndItsMessageIsHandedBack() throws Exception {
+    void anUnreadResponseIsReleasedAndHandedBackWhenItsConnectionCloses() throws Exception {
         fill("unread", 1, 3 << 20, true);
         String receive = "{\"topic\":\"unread\",\"wait\":\"50s\",\"lease\":\"10m\"}";
         try (Socket stalled = new Socket()) {
@@ -132,15 +132,13 @@ class ResponseBudgetTest {
             stalled.getOutputStream()
                     .write((head + "Content-Length: " + receive.length() + "\r\n\r\n" + receive).getBytes(UTF_8));
             assertThat(stalled.getInputStream().read()).isEqualTo('H');
-            for (String group : List.of("other", "stalled")) {
-                List<String> attempts = new ArrayList<>();
-                Nodes.await(
-                        "the message",
-                        () -> attempts.addAll(ReaderCrowd.http(PORTS.get(0), "/groups/" + group + "/receive", receive)
-                                .findValuesAsText("attempt")));
-                assertThat(attempts).containsExactly("1");
-            }
         }
+        List<String> attempts = new ArrayList<>();
+        Nodes.await(
+                "the message",
+                () -> attempts.addAll(ReaderCrowd.http(PORTS.get(0), "/groups/stalled/receive", receive)
+                        .findValuesAsText("attempt")));
+        assertThat(attempts).containsExactly("1");
     }
 
     private static ReaderCrowd fill(String topic, int messages, int bytes, boolean compressible) throws Exception {

@@ -11,8 +11,10 @@ public final class Recipient {
     /** JSON has a body in Base64 and as text, in which a control character takes six bytes. */
     public static final int JSON_COPIES = 10;
 
-    private static final int MAX_STALLED_SECONDS = 3;
-    private static final int MAX_UNSENT_SECONDS = 20;
+    /** Longer than the pauses of a busy client. */
+    private static final int MAX_STALLED_SECONDS = 10;
+
+    private static final int MAX_UNSENT_SECONDS = 30;
 
     private final ResponseMemory budget;
     private final int copies;

@@ -99,8 +99,8 @@ class ResponseMemoryTest {
         stalled.newReservation().sending(500);
         slow.newReservation().sending(500);
         assertThat(holding(0).add(500, "pull", 0)).isNotDone();
-        assertThat(secondsUntilClosed(stalled, false)).isEqualTo(3);
-        assertThat(secondsUntilClosed(slow, true)).isEqualTo(20);
+        assertThat(secondsUntilClosed(stalled, false)).isEqualTo(10);
+        assertThat(secondsUntilClosed(slow, true)).isEqualTo(30);
         assertThat(secondsUntilClosed(new Recipient(budget, 1), false)).isEqualTo(-1);
     }
 
