@@ -25,6 +25,8 @@ public record User(String name, boolean administrator, Grants grants, boolean ha
 
     /**
      * A user's permissions. Each entry is a name, or a prefix followed by {@code *}; {@code *} alone matches any name.
+     * A leading {@code !} makes an entry an exception (feature level 4), so {@code *} and {@code !audit} mean all but {@code audit}.
+     * The most specific entry that matches decides.
      *
      * @param send the topics that the user may send to
      * @param receive the topics that the user may receive from

@@ -46,11 +46,16 @@ public record Rights(
     }
 
     public boolean maySendTo(String topic) {
-        return isAdministrator || send.contains(topic) || isOfOwnGroup(topic) || topic.equals(TRACE_TOPIC);
+        return isAdministrator || send.contains(topic, isOfOwnGroup(topic) || topic.equals(TRACE_TOPIC));
     }
 
     public boolean mayReceiveFrom(String topic) {
-        return isAdministrator || receive.contains(topic) || (isOfOwnGroup(topic) && mayReadOriginals(topic));
+        return isAdministrator || receive.contains(topic, isOfOwnGroup(topic) && mayReadOriginals(topic));
+    }
+
+    /** An exception for a group's dead-letter topic also covers the dead letters that stay in their original topics. */
+    public boolean isDeniedDeadLettersOf(String group) {
+        return !isAdministrator && !receive.contains(SystemTopic.DEAD.of(group), true);
     }
 
     /** A node copies other protocols' dead letters to a group's dead-letter topic, which must not open them to more users. */
@@ -61,7 +66,7 @@ public record Rights(
                         .filter(group -> !group.classic() || group.takenOver())
                         .stream()
                         .flatMap(group -> group.deadLetterTopics().stream())
-                        .allMatch(original -> receive.contains(original) || isOfOwnGroup(original));
+                        .allMatch(original -> receive.contains(original, isOfOwnGroup(original)));
     }
 
     private boolean isOfOwnGroup(String topic) {

@@ -161,9 +161,9 @@ final class ApiRules {
         rule(
                 ApiKey.CHANGE_INVISIBLE,
                 (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
-        group(ApiKey.LIST_DEAD_LETTERS, ListDeadLettersRequest::getTopicUid, ListDeadLettersRequest::getGroup);
+        rule(ApiKey.LIST_DEAD_LETTERS, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getGroup()));
         for (var taking : List.of(ApiKey.RESEND_DEAD_LETTERS, ApiKey.DELETE_DEAD_LETTERS)) {
-            group(taking, TakeDeadLettersRequest::getTopicUid, TakeDeadLettersRequest::getGroup);
+            rule(taking, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getGroup()));
         }
         group(ApiKey.REDELIVER, RedeliverRequest::getTopicUid, RedeliverRequest::getGroup);
         group(ApiKey.CLAIM, ClaimRequest::getTopicUid, ClaimRequest::getGroup);

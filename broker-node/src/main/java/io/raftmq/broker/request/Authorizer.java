@@ -50,7 +50,7 @@ record Authorizer(
     /** @param topic a name, or that of a group's dead letters, which belong to the group */
     void toReceiveFrom(String topic) {
         if (SystemTopic.DLQ.matches(topic)) {
-            toBe(SystemTopic.DLQ.group(topic));
+            toUseDeadLettersOf(SystemTopic.DLQ.group(topic));
         } else if (!rights.mayReceiveFrom(topic)) {
             throw refusal("receive from topic " + topic, "--receive " + topic);
         }
@@ -73,7 +73,14 @@ record Authorizer(
     void toRead(long topicUid, String deadLettersOf) {
         toReceiveFrom(topicUid);
         if (!deadLettersOf.isEmpty()) {
-            toBe(deadLettersOf);
+            toUseDeadLettersOf(deadLettersOf);
+        }
+    }
+
+    private void toUseDeadLettersOf(String group) {
+        toBe(group);
+        if (rights.isDeniedDeadLettersOf(group)) {
+            throw refusal("use the dead letters of group " + group, "--receive " + SystemTopic.DEAD.of(group));
         }
     }
 

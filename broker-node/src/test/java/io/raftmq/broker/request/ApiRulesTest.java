@@ -1,5 +1,6 @@
 package io.raftmq.broker.request;
 
+import io.raftmq.client.wire.proto.ListDeadLettersRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -188,6 +189,28 @@ class ApiRulesTest {
                         .build(),
                 billing,
                 "--group shop");
+    }
+
+    @Test
+    void exceptionsAlsoLimitWhatAGroupImplies() {
+        Authorizer user = asked(
+                NameSet.NONE,
+                new NameSet(List.of("*", "!invoices", "!%DEAD%shop")),
+                new NameSet(List.of("*", "!audit")));
+        var receive = ReceiveRequest.newBuilder().setTopicUid(1).setGroup("shop");
+        allowed(ApiKey.RECEIVE, receive.build(), user);
+        allowed(ApiKey.RECEIVE, receive.clone().setDeadLettersOf("billing").build(), user);
+        refused(ApiKey.RECEIVE, receive.clone().setTopicUid(2).build(), user, "uid 2");
+        refused(ApiKey.RECEIVE, receive.clone().setGroup("audit").build(), user, "--group audit");
+        refused(ApiKey.RECEIVE, receive.clone().setDeadLettersOf("shop").build(), user, "--receive %DEAD%shop");
+        refused(
+                ApiKey.LIST_DEAD_LETTERS,
+                ListDeadLettersRequest.newBuilder().setTopicUid(1).setGroup("shop").build(),
+                user,
+                "--receive %DEAD%shop");
+        for (String name : List.of("%DEAD%shop", "%DLQ%shop", "%DLQ%shop/orders")) {
+            assertThatThrownBy(() -> user.toReceiveFrom(name)).hasMessageContaining("--receive %DEAD%shop");
+        }
     }
 
     @Test

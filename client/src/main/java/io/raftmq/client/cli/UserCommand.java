@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
             "",
             "TOPIC and GROUP are names, or prefixes followed by '*'. A new password is read from",
             "--new-password-file or RAFTMQ_NEW_PASSWORD; otherwise one is generated and printed once.",
+            "A leading '!' marks an exception: --group '*,!audit' allows all groups but audit.",
             "",
             "Examples:",
             "  raftmq --key-file /etc/raftmq/cluster.key user create admin --administrator",

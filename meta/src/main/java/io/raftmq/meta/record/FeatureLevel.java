@@ -55,6 +55,9 @@ public final class FeatureLevel {
     /** From here on users can have the observe grant. */
     public static final int OBSERVERS = 3;
 
+    /** From here on grants can have exceptions. */
+    public static final int GRANT_EXCEPTIONS = 4;
+
     /** From here on nodes can have named listeners, IPv6 addresses, and a Raft address other than their first. */
     public static final int ADDRESSES = 3;
 

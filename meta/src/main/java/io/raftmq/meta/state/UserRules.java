@@ -1,5 +1,7 @@
 package io.raftmq.meta.state;
 
+import java.util.stream.Stream;
+import io.raftmq.client.wire.SystemTopic;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterUserRequest;
@@ -39,6 +41,12 @@ final class UserRules {
                             + FeatureLevel.USERS);
         }
         checkSecret(request, image);
+        Grants grant = request.getGrant();
+        if (Stream.of(grant.getSendList(), grant.getReceiveList(), grant.getGroupsList())
+                .flatMap(List::stream)
+                .anyMatch(NameSet::isException)) {
+            Bounds.level("an exception to a grant", FeatureLevel.GRANT_EXCEPTIONS, image);
+        }
         if (request.getObserver() && image.featureLevel() < FeatureLevel.OBSERVERS) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,
@@ -143,8 +151,26 @@ final class UserRules {
     }
 
     private static NameSet names(String what, NameSet before, List<String> more, List<String> less) {
-        more.forEach(pattern -> Bounds.pattern(what, pattern));
+        for (String pattern : more) {
+            if (NameSet.isException(pattern)) {
+                checkException(what, pattern.substring(NameSet.EXCEPT.length()));
+            } else {
+                String opposite = NameSet.EXCEPT + Bounds.pattern(what, pattern);
+                Bounds.check(
+                        !before.patterns().contains(opposite) || less.contains(opposite) || more.contains(opposite),
+                        "to grant " + what + " " + pattern + ", revoke the exception " + opposite);
+            }
+        }
         return before.changed(more, less);
+    }
+
+    private static void checkException(String what, String pattern) {
+        Bounds.pattern(what, pattern);
+        if (what.equals("topic") && SystemTopic.DLQ.matches(pattern)) {
+            throw new MetaException(
+                    ErrorCode.INVALID_NAME,
+                    "write an exception for dead letters as " + NameSet.EXCEPT + SystemTopic.DEAD.of(SystemTopic.DLQ.group(pattern)));
+        }
     }
 
     private static Verifier verifier(ScramVerifier asked) {

@@ -1,5 +1,7 @@
 package io.raftmq.meta.state;
 
+import io.raftmq.client.wire.proto.BackupMetadataRequest;
+import io.raftmq.client.wire.proto.BackupMetadataResponse;
 import static io.raftmq.meta.state.Refusals.refused;
 import static io.raftmq.meta.state.World.directory;
 import static io.raftmq.meta.state.World.registration;
@@ -33,14 +35,18 @@ class UserRulesTest {
 
     @BeforeEach
     void formed() {
-        world = new World(LEVEL);
+        form(LEVEL);
+    }
+
+    private void form(int level) {
+        world = new World(level);
         world.form(3);
         for (int id = 1; id <= 3; id++) {
             RegisterNodeRequest.Builder request = registration(id, directory(id, 0), "").toBuilder();
-            request.getNodeBuilder().setMaxFeatureLevel(LEVEL);
+            request.getNodeBuilder().setMaxFeatureLevel(level);
             world.ask(ApiKey.REGISTER_NODE, request.build());
         }
-        assertThat(world.image.featureLevel()).isEqualTo(LEVEL);
+        assertThat(world.image.featureLevel()).isEqualTo(level);
     }
 
     private static ScramVerifier verifier(int number) {
@@ -88,13 +94,7 @@ class UserRulesTest {
 
     @Test
     void resealingDoesNotUndoAChangeOfTheSecret() {
-        world = new World(3);
-        world.form(3);
-        for (int id = 1; id <= 3; id++) {
-            RegisterNodeRequest.Builder request = registration(id, directory(id, 0), "").toBuilder();
-            request.getNodeBuilder().setMaxFeatureLevel(3);
-            world.ask(ApiKey.REGISTER_NODE, request.build());
-        }
+        form(3);
         ByteString first = ByteString.copyFromUtf8("first");
         ByteString resealed = ByteString.copyFromUtf8("resealed");
         AlterUserRequest.Builder reseal = request(UserAction.USER_ALTER, "billing")
@@ -199,6 +199,46 @@ class UserRulesTest {
     void thereAreNoneBeforeEveryNodeKnowsThem() {
         world = World.of(3);
         refused(ErrorCode.FEATURE_LEVEL, () -> ask(request(UserAction.USER_CREATE, "a")));
+    }
+
+    @Test
+    void exceptionsWaitForTheirFeatureLevel() {
+        for (var grants : List.of(grants("!t", "*", "*"), grants("*", "!t", "*"), grants("*", "*", "!g"))) {
+            refused(ErrorCode.FEATURE_LEVEL, () -> ask(request(UserAction.USER_CREATE, "a").setGrant(grants)));
+        }
+        assertThat(all()).isEmpty();
+    }
+
+    @Test
+    void anExceptionIsStoredAndBackedUpUntilItIsRevoked() {
+        form(4);
+        UserInfo created = ask(request(UserAction.USER_CREATE, "a")
+                .setGrant(grants("*", "*", "*").addSend("!pay").addSend("pay").addGroups("!audit*")));
+        assertThat(ImageStore.load(world.state, 4)).isEqualTo(world.image);
+        var backup = (BackupMetadataResponse) world.ask(ApiKey.BACKUP_USERS, BackupMetadataRequest.getDefaultInstance());
+        form(3);
+        refused(ErrorCode.FEATURE_LEVEL, () -> ask(backup.getUsers(0).toBuilder()));
+        form(4);
+        assertThat(ask(backup.getUsers(0).toBuilder())).isEqualTo(created);
+
+        var allow = request(UserAction.USER_ALTER, "a").setGrant(Grants.newBuilder().addSend("pay"));
+        assertThatThrownBy(() -> ask(allow)).hasMessageContaining("revoke the exception !pay");
+        assertThat(world.image.users().get("a").send().contains("pay")).isFalse();
+        ask(allow.setRevoke(Grants.newBuilder().addSend("!pay")));
+        assertThat(world.image.users().get("a").send().contains("pay")).isTrue();
+
+        for (String bad : List.of("!", "!!t", "! t", "!a*b")) {
+            refused(ErrorCode.INVALID_NAME, () -> ask(allow.setGrant(grants("t", bad, "g"))));
+        }
+        assertThatThrownBy(() -> ask(allow.setGrant(grants("t", "!%DLQ%g", "g")))).hasMessageContaining("!%DEAD%g");
+    }
+
+    @Test
+    void theMostSpecificPatternDecidesAndAnExceptionWinsATie() {
+        NameSet names = new NameSet(List.of("*", "!pay*", "pay", "pay-eu*", "!pay-eu1", "tie", "!tie"));
+        assertThat(List.of("orders", "pay", "pay-eu", "pay-eu12")).allMatch(names::contains);
+        assertThat(List.of("payroll", "pay-eu1", "tie")).noneMatch(names::contains);
+        assertThat(List.of("a", "b", "!a")).noneMatch(new NameSet(List.of("!a"))::contains);
     }
 
     @Test
