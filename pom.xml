@@ -633,6 +633,7 @@
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
                 <systemPropertyVariables>
+                  <acl.accounts>15000</acl.accounts>
                   <log.crashes>200000</log.crashes>
                   <log.damages>10000</log.damages>
                   <state.damages>2000</state.damages>

@@ -72,6 +72,11 @@
       <artifactId>jte-runtime</artifactId>
     </dependency>
     <dependency>
+      <!-- Reads RocketMQ's ACL files for raftmq migrate config. -->
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>uplot</artifactId>
     </dependency>

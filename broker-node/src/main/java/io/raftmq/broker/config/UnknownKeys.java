@@ -28,10 +28,24 @@ final class UnknownKeys {
                         .orElse("");
     }
 
+    /** The setting that takes the place of a RocketMQ key. */
+    static Optional<Setting> counterpart(String rocketMqKey) {
+        return Optional.ofNullable(ofRocketMq(rocketMqKey.toLowerCase(Locale.ROOT)))
+                .flatMap(text -> Setting.of(text.replaceFirst("[,:].*", "")));
+    }
+
+    /** What RaftMQ has in place of a RocketMQ key, as a sentence. */
+    static Optional<String> advice(String rocketMqKey) {
+        return Optional.ofNullable(ofRocketMq(rocketMqKey.toLowerCase(Locale.ROOT)))
+                .map(UnknownKeys::sentence);
+    }
+
+    private static String sentence(String ours) {
+        return "RaftMQ " + (ours.startsWith(NO_SETTING) ? "" : "uses ") + ours;
+    }
+
     private static Optional<String> foreign(String product, @Nullable String ours) {
-        return Optional.ofNullable(ours)
-                .map(text ->
-                        "; it is " + product + "'s, and RaftMQ " + (text.startsWith(NO_SETTING) ? "" : "uses ") + text);
+        return Optional.ofNullable(ours).map(text -> "; it is " + product + "'s, and " + sentence(text));
     }
 
     private static @Nullable String ofRocketMq(String key) {

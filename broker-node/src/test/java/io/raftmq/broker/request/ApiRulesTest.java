@@ -1,6 +1,5 @@
 package io.raftmq.broker.request;
 
-import io.raftmq.client.wire.proto.ListDeadLettersRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +17,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FlushMode;
+import io.raftmq.client.wire.proto.ListDeadLettersRequest;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
@@ -205,7 +205,10 @@ class ApiRulesTest {
         refused(ApiKey.RECEIVE, receive.clone().setDeadLettersOf("shop").build(), user, "--receive %DEAD%shop");
         refused(
                 ApiKey.LIST_DEAD_LETTERS,
-                ListDeadLettersRequest.newBuilder().setTopicUid(1).setGroup("shop").build(),
+                ListDeadLettersRequest.newBuilder()
+                        .setTopicUid(1)
+                        .setGroup("shop")
+                        .build(),
                 user,
                 "--receive %DEAD%shop");
         for (String name : List.of("%DEAD%shop", "%DLQ%shop", "%DLQ%shop/orders")) {

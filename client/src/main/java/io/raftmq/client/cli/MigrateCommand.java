@@ -26,6 +26,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
+            "  raftmq migrate config broker.conf --acl plain_acl.yml --output converted",
             "  raftmq migrate plan --from namesrv1:9876",
             "  raftmq migrate mirror --from namesrv1:9876 --rate 20MiB",
             "  raftmq migrate group billing --from namesrv1:9876",
@@ -90,6 +91,31 @@ final class MigrateCommand {
                 split = ",",
                 description = "Only the retry and dead-letter topics of these groups, and the topics of --topic")
         private List<String> names = new ArrayList<>();
+    }
+
+    @Command(
+            description = "Converts a broker's settings and accounts, and lists what it cannot keep. Needs no cluster.")
+    int config(
+            @Parameters(paramLabel = "BROKER_CONF", arity = "0..1", description = "RocketMQ's broker.conf") @Nullable
+                    Path brokerConf,
+            @Option(
+                            names = "--acl",
+                            paramLabel = "FILE",
+                            description = "RocketMQ's plain_acl.yml; repeat it for each ACL file")
+                    @Nullable
+                    List<Path> aclFiles,
+            @Option(
+                            names = "--output",
+                            paramLabel = "DIR",
+                            description = "Also write the result, with the secret keys, to this new directory")
+                    @Nullable
+                    Path output)
+            throws IOException {
+        if (brokerConf == null && aclFiles == null) {
+            throw new IllegalArgumentException("give the path of broker.conf, --acl FILE, or both");
+        }
+        root.print(migration().config(brokerConf, aclFiles == null ? List.of() : aclFiles, output));
+        return ExitCodes.OK;
     }
 
     @Command(description = "Shows what would be copied, and how far the mirror is. Changes nothing.")
@@ -192,12 +218,16 @@ final class MigrateCommand {
                 (migration, job) -> migration.verify(job, allowLag, ignored == null ? List.of() : ignored));
     }
 
-    private int run(SourceOptions source, List<String> groups, BiConsumer<Migration, Migration.Job> step)
-            throws IOException {
-        Migration migration = ServiceLoader.load(Migration.class)
+    private static Migration migration() {
+        return ServiceLoader.load(Migration.class)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "the client jar cannot run 'migrate'; use bin/raftmq from the release archive"));
+    }
+
+    private int run(SourceOptions source, List<String> groups, BiConsumer<Migration, Migration.Job> step)
+            throws IOException {
+        Migration migration = migration();
         Migration.From from = source.from();
         List<ClientOptions> tried = new ArrayList<>();
         try (RaftMqClient client = root.connect(tried::add)) {

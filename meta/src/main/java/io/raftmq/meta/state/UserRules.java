@@ -1,9 +1,8 @@
 package io.raftmq.meta.state;
 
-import java.util.stream.Stream;
-import io.raftmq.client.wire.SystemTopic;
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterUserRequest;
 import io.raftmq.client.wire.proto.AlterUserResponse;
 import io.raftmq.client.wire.proto.Grants;
@@ -23,6 +22,7 @@ import io.raftmq.meta.proto.UserDeleted;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.UserValues;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides about users. A change that is asked for twice is made once: a new password's salt is never met again. */
@@ -169,7 +169,8 @@ final class UserRules {
         if (what.equals("topic") && SystemTopic.DLQ.matches(pattern)) {
             throw new MetaException(
                     ErrorCode.INVALID_NAME,
-                    "write an exception for dead letters as " + NameSet.EXCEPT + SystemTopic.DEAD.of(SystemTopic.DLQ.group(pattern)));
+                    "write an exception for dead letters as " + NameSet.EXCEPT
+                            + SystemTopic.DEAD.of(SystemTopic.DLQ.group(pattern)));
         }
     }
 

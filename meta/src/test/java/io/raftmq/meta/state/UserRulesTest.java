@@ -1,7 +1,5 @@
 package io.raftmq.meta.state;
 
-import io.raftmq.client.wire.proto.BackupMetadataRequest;
-import io.raftmq.client.wire.proto.BackupMetadataResponse;
 import static io.raftmq.meta.state.Refusals.refused;
 import static io.raftmq.meta.state.World.directory;
 import static io.raftmq.meta.state.World.registration;
@@ -13,6 +11,8 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterUserRequest;
 import io.raftmq.client.wire.proto.AlterUserResponse;
+import io.raftmq.client.wire.proto.BackupMetadataRequest;
+import io.raftmq.client.wire.proto.BackupMetadataResponse;
 import io.raftmq.client.wire.proto.Grants;
 import io.raftmq.client.wire.proto.ListUsersRequest;
 import io.raftmq.client.wire.proto.ListUsersResponse;
@@ -204,7 +204,9 @@ class UserRulesTest {
     @Test
     void exceptionsWaitForTheirFeatureLevel() {
         for (var grants : List.of(grants("!t", "*", "*"), grants("*", "!t", "*"), grants("*", "*", "!g"))) {
-            refused(ErrorCode.FEATURE_LEVEL, () -> ask(request(UserAction.USER_CREATE, "a").setGrant(grants)));
+            refused(
+                    ErrorCode.FEATURE_LEVEL,
+                    () -> ask(request(UserAction.USER_CREATE, "a").setGrant(grants)));
         }
         assertThat(all()).isEmpty();
     }
@@ -215,13 +217,15 @@ class UserRulesTest {
         UserInfo created = ask(request(UserAction.USER_CREATE, "a")
                 .setGrant(grants("*", "*", "*").addSend("!pay").addSend("pay").addGroups("!audit*")));
         assertThat(ImageStore.load(world.state, 4)).isEqualTo(world.image);
-        var backup = (BackupMetadataResponse) world.ask(ApiKey.BACKUP_USERS, BackupMetadataRequest.getDefaultInstance());
+        var backup =
+                (BackupMetadataResponse) world.ask(ApiKey.BACKUP_USERS, BackupMetadataRequest.getDefaultInstance());
         form(3);
         refused(ErrorCode.FEATURE_LEVEL, () -> ask(backup.getUsers(0).toBuilder()));
         form(4);
         assertThat(ask(backup.getUsers(0).toBuilder())).isEqualTo(created);
 
-        var allow = request(UserAction.USER_ALTER, "a").setGrant(Grants.newBuilder().addSend("pay"));
+        var allow =
+                request(UserAction.USER_ALTER, "a").setGrant(Grants.newBuilder().addSend("pay"));
         assertThatThrownBy(() -> ask(allow)).hasMessageContaining("revoke the exception !pay");
         assertThat(world.image.users().get("a").send().contains("pay")).isFalse();
         ask(allow.setRevoke(Grants.newBuilder().addSend("!pay")));
@@ -230,7 +234,8 @@ class UserRulesTest {
         for (String bad : List.of("!", "!!t", "! t", "!a*b")) {
             refused(ErrorCode.INVALID_NAME, () -> ask(allow.setGrant(grants("t", bad, "g"))));
         }
-        assertThatThrownBy(() -> ask(allow.setGrant(grants("t", "!%DLQ%g", "g")))).hasMessageContaining("!%DEAD%g");
+        assertThatThrownBy(() -> ask(allow.setGrant(grants("t", "!%DLQ%g", "g"))))
+                .hasMessageContaining("!%DEAD%g");
     }
 
     @Test

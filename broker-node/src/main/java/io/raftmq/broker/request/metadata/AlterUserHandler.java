@@ -1,5 +1,8 @@
 package io.raftmq.broker.request.metadata;
 
+import static io.raftmq.meta.state.UserLimits.MAX_SECRET_BYTES;
+import static io.raftmq.meta.state.UserLimits.MIN_SECRET_BYTES;
+
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.request.common.ApiHandler;
@@ -8,9 +11,6 @@ import io.raftmq.client.wire.proto.AlterUserRequest;
 
 /** ALTER_USER: seals a new signing secret, so that it reaches neither another node nor the log in the clear. */
 final class AlterUserHandler implements ApiHandler<AlterUserRequest> {
-    private static final int MIN_SECRET_BYTES = 8;
-    private static final int MAX_SECRET_BYTES = 256;
-
     private final ApiHandler<AlterUserRequest> metadata;
     private final Access access;
 

@@ -1,9 +1,14 @@
 package io.raftmq.broker.tool.migrate;
 
 import io.raftmq.broker.gateway.common.TopicNames;
+import io.raftmq.broker.tool.migrate.config.ConfigMigration;
+import io.raftmq.broker.tool.migrate.config.ConvertedConfig;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.cli.support.Migration;
+import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.wire.SystemTopic;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The entry point of {@code raftmq migrate}, and what its steps share. */
 public final class RocketMqMigration implements Migration {
+    @Override
+    public Shown config(@Nullable Path brokerConf, List<Path> aclFiles, @Nullable Path output) throws IOException {
+        ConvertedConfig converted = ConfigMigration.convert(brokerConf, aclFiles);
+        if (output != null) {
+            converted.writeTo(output);
+        }
+        return converted;
+    }
+
     @Override
     public void plan(Job job) {
         run(job, (source, target) -> new Plan(job, source, target).print());

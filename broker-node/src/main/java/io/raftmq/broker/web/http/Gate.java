@@ -95,17 +95,14 @@ final class Gate {
         if (rights == null) {
             return HttpError.unauthenticated("the user was deleted or has a new password: log in again");
         }
-        boolean receives = rights.receive().hasGrants()
-                || rights.groups().hasGrants();
+        boolean receives = rights.receive().hasGrants() || rights.groups().hasGrants();
         if (rights.isAdministrator()) {
             return null;
         }
         return switch (need) {
             case READ_BODIES -> receives ? null : forbidden(user, "read messages", "--receive TOPIC");
             case CHANGE ->
-                receives || rights.send().hasGrants()
-                        ? null
-                        : forbidden(user, "change anything", "--administrator");
+                receives || rights.send().hasGrants() ? null : forbidden(user, "change anything", "--administrator");
             default -> rights.isObserver() ? null : forbidden(user, "see the cluster's figures", "--observer");
         };
     }

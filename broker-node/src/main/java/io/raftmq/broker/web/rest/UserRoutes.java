@@ -15,7 +15,9 @@ final class UserRoutes {
     private static final List<Field> RIGHTS = List.of(
             Field.of("administrator:bool", "All permissions"),
             Field.of("observer:bool", "May see all figures, but no messages"),
-            Field.of("send:[text]", "Topics to allow sending to: names, or prefixes followed by `*`; in all three lists, a leading `!` marks an exception"),
+            Field.of(
+                    "send:[text]",
+                    "Topics to allow sending to: names, or prefixes followed by `*`; in all three lists, a leading `!` marks an exception"),
             Field.of("receive:[text]", "Topics to allow receiving from"),
             Field.of("groups:[text]", "Groups to allow using"),
             Field.of("signingSecret", "The secret key for RocketMQ clients"));

@@ -3,6 +3,8 @@ package io.raftmq.client.cli.support;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Credentials;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -51,6 +53,9 @@ public interface Migration {
             boolean acceptLoss,
             boolean acceptRewind,
             boolean skipRoomCheck) {}
+
+    /** Converts a broker's files, and writes the result to {@code output} if that is given. */
+    Shown config(@Nullable Path brokerConf, List<Path> aclFiles, @Nullable Path output) throws IOException;
 
     void plan(Job job);
 

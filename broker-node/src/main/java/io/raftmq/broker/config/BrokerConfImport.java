@@ -1,0 +1,191 @@
+package io.raftmq.broker.config;
+
+import io.raftmq.client.wire.text.TextFiles;
+import io.raftmq.client.wire.text.ValueException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** Converts RocketMQ's {@code broker.conf} to a node's settings, for {@code raftmq migrate config}. Not a public API. */
+public final class BrokerConfImport {
+    private static final int MAX_FILE_BYTES = 1 << 20;
+
+    /** How to convert a value for the setting that {@link UnknownKeys} names. Keys are case-sensitive, as in RocketMQ. */
+    private static final Map<String, UnaryOperator<String>> CONVERSIONS = Map.ofEntries(
+            Map.entry("brokerClusterName", text -> text),
+            Map.entry("brokerIP1", text -> text),
+            Map.entry("bindAddress", text -> text),
+            Map.entry("listenPort", text -> text),
+            Map.entry("defaultTopicQueueNums", text -> text),
+            Map.entry("mappedFileSizeCommitLog", text -> text),
+            Map.entry("mapedFileSizeCommitLog", text -> text),
+            Map.entry(
+                    "namesrvAddr",
+                    text -> text.replaceFirst("[;,].*", "")
+                            .replaceFirst(".*:", "")
+                            .strip()),
+            Map.entry("fileReservedTime", text -> ValueKind.INTEGER.number(text) + "h"),
+            Map.entry("transactionCheckInterval", text -> ValueKind.INTEGER.number(text) + "ms"),
+            Map.entry("diskSpaceCleanForciblyRatio", text -> clamped(text, 30, 85)),
+            Map.entry("diskSpaceWarningLevelRatio", text -> clamped(text, 35, 90)),
+            Map.entry("cleanFileForciblyEnable", text -> flag(text) ? "delete" : "refuse"),
+            Map.entry("autoCreateTopicEnable", text -> String.valueOf(flag(text))));
+
+    private final Map<String, String> settings = new TreeMap<>(Map.of(
+            Setting.NODE_ID.key(), "1",
+            Setting.DATA_DIR.key(), "/var/lib/raftmq",
+            Setting.ROCKETMQ_NAMESRV_PORT.key(), "9876"));
+    private final Path file;
+    private final boolean hasAcl;
+    private final List<Long> delayLevelsMs;
+    private final Consumer<String> notes;
+    private boolean loginEnabled;
+
+    /**
+     * @param hasAcl whether ACL files are converted too
+     * @param delayLevelsMs the delay levels of RaftMQ
+     * @param notes takes what is not kept as it was
+     */
+    public BrokerConfImport(Path file, boolean hasAcl, List<Long> delayLevelsMs, Consumer<String> notes) {
+        this.file = file;
+        this.hasAcl = hasAcl;
+        this.delayLevelsMs = delayLevelsMs;
+        this.notes = notes;
+    }
+
+    /** The settings without which grants are not enforced. */
+    public static Map<String, String> accessSettings() {
+        return new TreeMap<>(
+                Map.of(Setting.ACCESS.key(), "require", Setting.ACCESS_KEY_FILE.key(), "/etc/raftmq/cluster.key"));
+    }
+
+    /** Returns a valid configuration of one node. */
+    public Map<String, String> convert() throws IOException {
+        // A wildcard bindAddress is valid only once the advertised address is known.
+        Map<String, ConfigFile.Entry> entries = read();
+        Optional.ofNullable(entries.remove("brokerIP1")).ifPresent(this::convert);
+        entries.values().forEach(this::convert);
+        if (!settings.getOrDefault(Setting.ADVERTISED_HOST.key(), "").isEmpty()) {
+            settings.putIfAbsent(Setting.LISTEN_HOST.key(), "0.0.0.0");
+        } else if (!settings.containsKey(Setting.LISTEN_HOST.key())) {
+            notes.accept(
+                    file
+                            + ": no address is given, so the node listens on loopback only; set listen.host and advertised.host");
+        }
+        if (hasAcl && !loginEnabled) {
+            notes.accept(file + ": ACL was not enabled, but access=require refuses clients without a key");
+        }
+        if (hasAcl || loginEnabled) {
+            settings.putAll(accessSettings());
+        }
+        return settings;
+    }
+
+    private Map<String, ConfigFile.Entry> read() throws IOException {
+        Map<String, ConfigFile.Entry> entries = new TreeMap<>();
+        for (ConfigFile.Entry entry : ConfigFile.entries(TextFiles.bytes(file, MAX_FILE_BYTES))) {
+            ConfigFile.Entry earlier = entries.put(entry.key(), entry);
+            if (earlier != null && !earlier.raw().equals(entry.raw())) {
+                note(earlier, "line " + entry.line() + " overrides it");
+            }
+        }
+        if (entries.keySet().stream()
+                .noneMatch(key -> key.equals("messageDelayLevel")
+                        || UnknownKeys.advice(key).isPresent())) {
+            throw new IOException(
+                    file + " has no known broker setting; give RocketMQ's broker.conf, and ACL files with --acl");
+        }
+        return entries;
+    }
+
+    private void convert(ConfigFile.Entry entry) {
+        Setting setting = UnknownKeys.counterpart(entry.key()).orElse(null);
+        UnaryOperator<String> conversion = CONVERSIONS.get(entry.key());
+        try {
+            if (setting == Setting.ACCESS) {
+                access(entry);
+            } else if (setting != null && conversion != null) {
+                set(entry, setting, conversion.apply(value(entry)));
+            } else if (entry.key().equals("messageDelayLevel")) {
+                compareDelayLevels(entry);
+            } else {
+                note(entry, "not converted; " + UnknownKeys.advice(entry.key()).orElse("RaftMQ has no such setting"));
+            }
+        } catch (ValueException | ConfigException e) {
+            note(entry, "not converted; " + e.getMessage());
+        }
+    }
+
+    private void set(ConfigFile.Entry entry, Setting setting, String text) throws ConfigException {
+        Map<String, String> tried = new HashMap<>(settings);
+        tried.put(setting.key(), text);
+        BrokerConfig.of(tried, Map.of());
+        settings.put(setting.key(), text);
+        if (!FileValue.unescape(entry.raw().stripLeading()).equals(value(entry))) {
+            note(
+                    entry,
+                    "read as " + value(entry)
+                            + ", but RocketMQ may have used another value: it does not remove quotes, or a comment or space after a value");
+        }
+    }
+
+    /** Anything but a plain "false" requires a login, so that a typo cannot open the cluster. */
+    private void access(ConfigFile.Entry entry) {
+        if (entry.raw().strip().matches("(?i)[\"']?false[\"']?\\s*(#.*)?")) {
+            return;
+        }
+        loginEnabled = true;
+        if (!entry.key().equalsIgnoreCase("aclEnable")) {
+            note(entry, "the users of ACL 2.0 are not in a file; create them with raftmq user create");
+        } else if (!hasAcl) {
+            note(entry, "no users are converted; add --acl with the path of plain_acl.yml");
+        }
+    }
+
+    private void compareDelayLevels(ConfigFile.Entry entry) {
+        String[] levels = value(entry).split("\\s+", -1);
+        List<String> changes = new ArrayList<>();
+        for (int i = 0; i < Math.max(levels.length, delayLevelsMs.size()); i++) {
+            String theirs = levels[Math.min(i, levels.length - 1)];
+            long ours = delayLevelsMs.get(Math.min(i, delayLevelsMs.size() - 1));
+            if (ValueKind.DURATION.number(theirs) != ours) {
+                changes.add("level " + (i + 1) + " is " + ValueKind.DURATION.text(ours) + " instead of " + theirs);
+            }
+        }
+        if (!changes.isEmpty()) {
+            note(entry, "RaftMQ's delay levels are fixed: " + String.join(", ", changes));
+        }
+    }
+
+    private static String value(ConfigFile.Entry entry) {
+        if (entry.raw().substring(0, FileValue.commentStart(entry.raw())).contains("$")) {
+            throw new ValueException(entry.raw().strip(), "has a placeholder; replace it with its value");
+        }
+        return FileValue.read(entry.raw(), ValueKind.TEXT, Map.of());
+    }
+
+    /** RocketMQ reads "yes" and "1" as false, which their author hardly meant. */
+    private static boolean flag(String text) {
+        if (!text.matches("(?i)true|false")) {
+            throw new ValueException(text, "is neither true nor false, and RocketMQ reads it as false");
+        }
+        return Boolean.parseBoolean(text);
+    }
+
+    /** RocketMQ silently keeps its disk ratios within such bounds. */
+    private static String clamped(String text, int min, int max) {
+        return String.valueOf(Math.max(min, Math.min(max, ValueKind.INTEGER.number(text))));
+    }
+
+    /** Does not repeat the value: that of an unknown key may be a password. */
+    private void note(ConfigFile.Entry entry, String text) {
+        notes.accept(file + ":" + entry.line() + ": " + entry.key() + ": " + text);
+    }
+}

@@ -1,0 +1,100 @@
+package io.raftmq.broker.tool.migrate.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftmq.broker.config.BrokerConfImport;
+import io.raftmq.broker.gateway.remoting.codec.MessageFields;
+import io.raftmq.client.User;
+import io.raftmq.meta.state.UserLimits;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** {@code migrate config}: converts a broker's settings and accounts. It connects to nothing. */
+public final class ConfigMigration {
+    private static final String SAMPLE_SECRET = "12345678";
+
+    private final List<User> users = new ArrayList<>();
+    private final Map<String, String> secrets = new HashMap<>();
+    private final List<String> notes = new ArrayList<>();
+
+    private ConfigMigration() {}
+
+    public static ConvertedConfig convert(@Nullable Path brokerConf, List<Path> aclFiles) throws IOException {
+        ConfigMigration run = new ConfigMigration();
+        run.addUsers(aclFiles);
+        List<Long> delays = IntStream.rangeClosed(1, MessageFields.MAX_LEVEL)
+                .mapToObj(MessageFields::delayMs)
+                .toList();
+        Map<String, String> settings = brokerConf == null
+                ? BrokerConfImport.accessSettings()
+                : new BrokerConfImport(brokerConf, !aclFiles.isEmpty(), delays, run.notes::add).convert();
+        return new ConvertedConfig(settings, run.users, run.secrets, run.notes);
+    }
+
+    private void addUsers(List<Path> aclFiles) throws IOException {
+        Map<String, List<Account>> byName = new TreeMap<>();
+        for (Path file : aclFiles) {
+            for (Account account : new AclFile(file, notes::add).read()) {
+                byName.computeIfAbsent(account.name(), name -> new ArrayList<>())
+                        .add(account);
+            }
+        }
+        for (List<Account> definitions : byName.values()) {
+            Account account = definitions.get(0);
+            if (!definitions.stream().allMatch(account::isSameAs)) {
+                definitions.forEach(
+                        each -> notes.add(
+                                each
+                                        + ": no user: the key has several definitions, and RocketMQ's versions differ in which one counts"));
+            } else if (!UserLimits.isUserName(account.name())) {
+                notes.add(account + ": no user: a name has 1 to 127 characters from a-z A-Z 0-9 _ . @ -");
+            } else {
+                addUser(account);
+            }
+        }
+    }
+
+    private void addUser(Account account) {
+        boolean administrator = account.isUnrestricted();
+        User.Grants grants = administrator ? User.Grants.NONE : AccountGrants.of(account, notes::add);
+        int count =
+                grants.send().size() + grants.receive().size() + grants.groups().size();
+        if (count > UserLimits.MAX_GRANTS) {
+            notes.add(account + ": no user: it needs " + count + " grants, and the limit is " + UserLimits.MAX_GRANTS
+                    + "; create it with prefixes");
+            return;
+        }
+        if (account.admin() && !administrator) {
+            notes.add(account
+                    + ": not an administrator, because RocketMQ 4 restricts it to its permissions; to lift them, run raftmq user alter "
+                    + account.name() + " --administrator");
+        }
+        addSecret(account);
+        users.add(new User(account.name(), administrator, grants, secrets.containsKey(account.name())));
+    }
+
+    private void addSecret(Account account) {
+        String secret = account.secret();
+        int bytes = secret.getBytes(UTF_8).length;
+        if (bytes < UserLimits.MIN_SECRET_BYTES
+                || bytes > UserLimits.MAX_SECRET_BYTES
+                || secret.chars().anyMatch(Character::isISOControl)) {
+            notes.add(
+                    account + ": secretKey is left out: it must be one line of " + UserLimits.MIN_SECRET_BYTES + " to "
+                            + UserLimits.MAX_SECRET_BYTES + " bytes; give its clients a new one from raftmq user alter "
+                            + account.name() + " --new-signing-secret");
+            return;
+        }
+        if (secret.equals(SAMPLE_SECRET)) {
+            notes.add(account + ": secretKey is kept, but it is publicly known; replace it");
+        }
+        secrets.put(account.name(), secret);
+    }
+}
