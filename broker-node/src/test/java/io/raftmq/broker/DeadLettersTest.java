@@ -1,5 +1,7 @@
 package io.raftmq.broker;
 
+import java.util.function.Consumer;
+import io.raftmq.client.BatchResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.ConsumeResult;
@@ -103,6 +105,39 @@ class DeadLettersTest {
         return client.admin()
                 .deadLetters(group, DeadLetterFilter.all(), null, 10_000)
                 .letters();
+    }
+
+    @Test
+    void theCommandLineExportsAndResendsManyPages() throws Exception {
+        int count = 5_500;
+        long uid = trio.createTopic("bulk", TopicSettings.getDefaultInstance());
+        send("bulk", count);
+        try (PushConsumer rejecting = bulkConsumer(message -> {}, ConsumeResult.DEAD_LETTER)) {
+            rejecting.start();
+            Nodes.await("all are dead", () -> letters("bulk").size() == count);
+        }
+        BrokerNode node = trio.node(trio.leaderOf(uid));
+        List<String> exported = Orders.command(node, 0, "dlq export bulk").lines().filter(line -> line.startsWith("{")).toList();
+        assertThat(exported).hasSize(count);
+        assertThat(Set.copyOf(exported)).hasSize(count);
+        assertThat(Orders.command(node, 0, "dlq export bulk --key key-7")).containsOnlyOnce("bodyBase64").contains("\"Nw==\"");
+
+        Orders.command(node, 0, "dlq resend bulk --all");
+        assertThat(letters("bulk")).isEmpty();
+        Set<String> bodies = ConcurrentHashMap.newKeySet();
+        try (PushConsumer fixed = bulkConsumer(message -> bodies.add(message.bodyAsString()), ConsumeResult.SUCCESS)) {
+            fixed.start();
+            Nodes.await("all arrive again", () -> bodies.size() == count);
+        }
+    }
+
+    private static PushConsumer bulkConsumer(Consumer<MessageView> seen, ConsumeResult result) {
+        return client.pushBatchConsumer(
+                PushConsumerOptions.builder("bulk").subscribe("bulk").startFrom(StartFrom.earliest()).lease(Duration.ofSeconds(10)).threads(2).batchSize(1_000).maxPendingMessages(8_000).build(),
+                messages -> {
+                    messages.forEach(seen);
+                    return BatchResult.all(result);
+                });
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftmq.broker.admin;
 
+import java.util.Objects;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
@@ -71,16 +72,17 @@ public final class ChangeLog implements Consumer<MetadataImage> {
         if (isSame(old, now)) {
             return;
         }
-        old.forEach((key, value) -> {
+        old.keysDifferingIn(now).forEach(key -> {
             if (!now.containsKey(key)) {
-                log.accept(name.apply(key, value) + " deleted");
+                log.accept(name.apply(key, Objects.requireNonNull(old.get(key))) + " deleted");
             }
         });
-        now.forEach((key, value) -> {
+        now.keysDifferingIn(old).forEach(key -> {
+            V value = Objects.requireNonNull(now.get(key));
             V previous = old.get(key);
             if (previous == null) {
                 log.accept(name.apply(key, value) + " created: " + description.apply(value));
-            } else if (!isSame(previous, value) && !description.apply(previous).equals(description.apply(value))) {
+            } else if (!description.apply(previous).equals(description.apply(value))) {
                 log.accept(name.apply(key, value) + " changed: " + description.apply(value));
             }
         });

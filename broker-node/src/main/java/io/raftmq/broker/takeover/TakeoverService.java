@@ -1,5 +1,7 @@
 package io.raftmq.broker.takeover;
 
+import java.util.Objects;
+import java.util.stream.Stream;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Partitions;
@@ -36,6 +38,8 @@ public final class TakeoverService implements AutoCloseable {
     private PersistentMap<String, ConsumerGroup> scanned = PersistentMap.empty();
     private PersistentMap<?, ?> scannedTopics = PersistentMap.empty();
     private List<ConsumerGroup> groups = List.of();
+    /** The dead letter queues that some group subscribes to. */
+    private Set<String> read = Set.of();
 
     public TakeoverService(GatewayServices node, Partitions partitions, ScheduledExecutorService timer) {
         this.partitions = partitions;
@@ -58,23 +62,34 @@ public final class TakeoverService implements AutoCloseable {
         MetadataImage image = calls.image();
         if ((image.groups() != scanned || image.topics() != scannedTopics)
                 && image.featureLevel() >= FeatureLevel.TAKEOVER) {
-            scanned = image.groups();
+            PersistentMap<String, ConsumerGroup> now = image.groups();
+            if (image.topics() != scannedTopics || changeMatters(scanned, now, image) || changeMatters(now, scanned, image)) {
+                read = now.values().stream().flatMap(TakeoverService::queuesReadBy).collect(Collectors.toSet());
+                groups = now.values().stream().filter(group -> needsTransfers(group, image)).toList();
+            }
+            scanned = now;
             scannedTopics = image.topics();
-            Set<String> read = scanned.values().stream()
-                    .flatMap(group -> group.subscriptions().keySet().stream())
-                    .filter(topic -> SystemTopic.kindOf(topic) != null)
-                    .map(topic ->
-                            SystemTopic.isNarrowed(topic) ? SystemTopic.DLQ.of(SystemTopic.DLQ.group(topic)) : topic)
-                    .collect(Collectors.toSet());
-            groups = scanned.values().stream()
-                    .filter(group -> group.takenOver()
-                            || (!group.classic()
-                                    && image.topic(SystemTopic.DEAD.of(group.name()))
-                                            .isPresent())
-                            || read.contains((group.classic() ? SystemTopic.DLQ : SystemTopic.DEAD).of(group.name())))
-                    .toList();
         }
         pool.workOn(groups.stream().flatMap(group -> backlogs(group).stream()).toList());
+    }
+
+    /** Most groups come and go without affecting any transfer, and so without a scan of all others. */
+    private boolean changeMatters(PersistentMap<String, ConsumerGroup> these, PersistentMap<String, ConsumerGroup> others, MetadataImage image) {
+        return these.keysDifferingIn(others).stream()
+                .map(name -> Objects.requireNonNull(these.get(name)))
+                .anyMatch(group -> needsTransfers(group, image) || queuesReadBy(group).findAny().isPresent());
+    }
+
+    private static Stream<String> queuesReadBy(ConsumerGroup group) {
+        return group.subscriptions().keySet().stream()
+                .filter(topic -> SystemTopic.kindOf(topic) != null && !SystemTopic.RETRY.matches(topic))
+                .map(topic -> SystemTopic.isNarrowed(topic) ? SystemTopic.DLQ.of(SystemTopic.DLQ.group(topic)) : topic);
+    }
+
+    private boolean needsTransfers(ConsumerGroup group, MetadataImage image) {
+        return group.takenOver()
+                || (!group.classic() && image.topic(SystemTopic.DEAD.of(group.name())).isPresent())
+                || read.contains((group.classic() ? SystemTopic.DLQ : SystemTopic.DEAD).of(group.name()));
     }
 
     private List<Backlog> backlogs(ConsumerGroup group) {

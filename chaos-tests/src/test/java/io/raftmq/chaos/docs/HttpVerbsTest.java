@@ -50,6 +50,7 @@ final class HttpVerbsTest {
             transaction list     = GET /topics/{topic}/transactions
             transaction resolve  = POST /transactions/{id}/resolve
             dlq list             = GET /groups/{group}/dead-letters
+            dlq export           = GET /groups/{group}/dead-letters
             dlq show             = GET /groups/{group}/dead-letters/{id}
             dlq resend           = POST /groups/{group}/dead-letters/resend
             dlq delete           = DELETE /groups/{group}/dead-letters

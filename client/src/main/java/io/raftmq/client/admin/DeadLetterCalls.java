@@ -99,12 +99,22 @@ final class DeadLetterCalls {
                         .filter(filter::fits)
                         .map(DeadLetter::number)
                         .toList();
-                taken += numbers.isEmpty() ? 0 : take(group, partition, numbers, api);
+                try {
+                    taken += numbers.isEmpty() ? 0 : take(group, partition, numbers, api);
+                } catch (RaftMqException e) {
+                    throw taken == 0 ? e : stopped(taken, e);
+                }
                 left -= page.letters().size();
                 from = page.next();
             }
         }
         return taken;
+    }
+
+    private static RaftMqException stopped(long taken, RaftMqException cause) {
+        String reason = String.valueOf(cause.getMessage()).replaceFirst("^" + cause.code() + ": ", "");
+        return new RaftMqException(cause.code(), cause.retryable(), cause.outcomeUnknown(),
+                "stopped after " + taken + " dead letters; repeat it for the rest: " + reason, cause);
     }
 
     private int take(

@@ -1,5 +1,9 @@
 package io.raftmq.client.cli;
 
+import java.io.Writer;
+import java.io.OutputStreamWriter;
+import java.nio.charset.StandardCharsets;
+import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.Admin;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
@@ -26,16 +30,19 @@ import picocli.CommandLine.Parameters;
 /** Dead letter queues. */
 @Command(
         name = "dlq",
-        description = "Shows, resends and deletes a consumer group's dead letters.",
+        description = "Shows, exports, resends and deletes a consumer group's dead letters.",
         footer = {
             "",
             "Examples:",
             "  raftmq dlq list billing --key order-17",
             "  raftmq dlq show billing 1f3a-2-40017",
+            "  raftmq dlq export billing > billing.jsonl",
             "  raftmq dlq resend billing --from 2026-01-31T12:00:00Z",
             "  raftmq dlq delete billing --all"
         })
 final class DeadLetterCommand {
+    private static final int EXPORT_PAGE = 5_000;
+
     private final RootCommand root;
 
     DeadLetterCommand(RootCommand root) {
@@ -108,6 +115,28 @@ final class DeadLetterCommand {
             root.print(Shown.of(
                     message == null ? text : text + "\n\n" + message.bodyAsString(),
                     MessageJson.DEAD_LETTER.json(letter)));
+        }
+        return ExitCodes.OK;
+    }
+
+    @Command(description = "Prints dead letters and their messages, one JSON object per line. They stay in the queue.")
+    int export(
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
+            @ArgGroup(validate = false) @Nullable Which which) throws IOException {
+        DeadLetterFilter selected = filter(which);
+        try (RaftMqClient client = root.connect()) {
+            warnOfDenied(client.admin(), group, selected.topic());
+            // Not root.text(), which would hide a full disk.
+            Writer out = new OutputStreamWriter(root.bytes(), StandardCharsets.UTF_8);
+            DeadLetterPage.Position next = null;
+            do {
+                DeadLetterPage page = client.admin().deadLetters(group, selected, next, EXPORT_PAGE);
+                for (DeadLetter letter : page.letters()) {
+                    out.write(Json.text(MessageJson.EXPORTED_DEAD_LETTER.json(letter)) + "\n");
+                }
+                out.flush();
+                next = page.next();
+            } while (next != null);
         }
         return ExitCodes.OK;
     }

@@ -103,7 +103,7 @@ public final class GroupValues {
                 seen,
                 value.getCopyOf(),
                 value.getClassic(),
-                sets(value.getSets()),
+                value.hasSets() ? sets(value.getSets()) : SubscriptionSets.NONE,
                 value.getTakenOver(),
                 value.getFormerTopicsList());
     }

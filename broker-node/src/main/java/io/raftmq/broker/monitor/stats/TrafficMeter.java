@@ -1,5 +1,6 @@
 package io.raftmq.broker.monitor.stats;
 
+import java.util.Comparator;
 import io.raftmq.client.wire.proto.TrafficFigures;
 import io.raftmq.client.wire.proto.TrafficReport;
 import io.raftmq.client.wire.proto.TrafficRequest;
@@ -16,6 +17,9 @@ import java.util.function.Predicate;
 final class TrafficMeter {
     /** Further topics and groups count only in the node's totals. */
     private static final int MAX_SERIES = 20_000;
+
+    /** Series of groups that are no longer sampled. Older ones count only in their topic's figures. */
+    static final int MAX_DEPARTED = 500;
 
     private static final int MAX_LISTED = 10_000;
 
@@ -60,12 +64,32 @@ final class TrafficMeter {
     synchronized void forget(LongPredicate deletedTopic, Predicate<String> registered) {
         stored.series.keySet().removeIf(key -> deletedTopic.test(key.topicUid()));
         Set<Key> gone = new HashSet<>(consumed.series.keySet());
-        gone.removeIf(key -> !deletedTopic.test(key.topicUid()) && registered.test(key.group()));
+        gone.removeIf(key -> !deletedTopic.test(key.topicUid()) && (key.group().isEmpty() || registered.test(key.group())));
         if (!gone.isEmpty()) {
             samples.forEach((id, sample) ->
                     sample.groups().keySet().forEach(group -> gone.remove(new Key(id.topicUid(), group))));
             consumed.series.keySet().removeAll(gone);
         }
+        if (consumed.series.size() > MAX_DEPARTED) {
+            mergeDeparted();
+        }
+    }
+
+    private void mergeDeparted() {
+        Map<Key, TrafficSeries> departed = new HashMap<>(consumed.series);
+        Set<Long> led = new HashSet<>();
+        samples.forEach((id, sample) -> {
+            led.add(id.topicUid());
+            sample.groups().keySet().forEach(group -> departed.remove(new Key(id.topicUid(), group)));
+        });
+        departed.keySet().removeIf(key -> key.group().isEmpty() || !led.contains(key.topicUid()));
+        departed.entrySet().stream()
+                .sorted(Comparator.comparingLong(each -> -each.getValue().lastTick()))
+                .skip(MAX_DEPARTED)
+                .forEach(each -> {
+                    consumed.series.remove(each.getKey());
+                    consumed.series.computeIfAbsent(new Key(each.getKey().topicUid(), ""), absent -> new TrafficSeries()).addAll(each.getValue(), tick);
+                });
     }
 
     /** Begins the next tick. */

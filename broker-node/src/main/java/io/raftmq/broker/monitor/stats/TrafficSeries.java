@@ -21,6 +21,17 @@ final class TrafficSeries {
         day.add(tick, messages);
     }
 
+    void addAll(TrafficSeries other, long tick) {
+        lastTick = Math.max(lastTick, other.lastTick);
+        minute.addAll(other.minute, tick);
+        hour.addAll(other.hour, tick);
+        day.addAll(other.day, tick);
+    }
+
+    long lastTick() {
+        return lastTick;
+    }
+
     boolean isIdleForADay(long tick) {
         return tick - lastTick > TICKS_PER_DAY;
     }
@@ -46,6 +57,12 @@ final class TrafficSeries {
         void add(long tick, long messages) {
             advance(tick);
             counts[(int) (newest % counts.length)] += messages;
+        }
+
+        void addAll(Window other, long tick) {
+            advance(tick);
+            other.advance(tick);
+            Arrays.setAll(counts, i -> counts[i] + other.counts[i]);
         }
 
         void addTo(TrafficWindow.Builder sum, long tick, double seconds) {

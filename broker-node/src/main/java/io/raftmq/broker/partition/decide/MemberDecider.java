@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.limit.Limit;
 import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.ModeRecord.ForgetMembers;
 import io.raftmq.broker.partition.format.ModeRecord.PutMember;
@@ -20,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Offsets of the members of broadcast groups. A member that commits nothing for {@link #IDLE_MS} is forgotten; one that
- * stands still is kept by committing the same again, which is written down once in {@link #TOUCH_MS}. In a full group a new
- * member replaces the longest idle one; the metadata group admits no more live members than there are places.
+ * stands still is kept by committing the same again, which is written down once in {@link #TOUCH_MS}. A full group refuses
+ * new members. Below feature level 4 a new one replaces the longest idle one instead, as in 0.2.0.
  */
 public final class MemberDecider {
     /** Members a group may have in a partition. */
-    static final int MAX_MEMBERS = 1_000;
+    static final int MAX_MEMBERS = 10_000;
     /** A week. */
     public static final long IDLE_MS = 7L * 24 * 3_600_000;
 
@@ -72,8 +74,12 @@ public final class MemberDecider {
         if (open == null) {
             return opener.tooManyGroups();
         }
-        if (stored == null) {
-            evictIfFull(open, time);
+        if (stored == null && pipeline.view().members.of(open.number()).size() >= MAX_MEMBERS) {
+            if (pipeline.keepsLedgers()) {
+                return new Decision.Refused<>(ErrorCode.INVALID_ARGUMENT,
+                        "group " + open.name() + " already has offsets of " + MAX_MEMBERS + " members in this partition. " + Limit.MEMBER_OFFSETS.advice(), 0);
+            }
+            evictIdlest(open, time);
         }
         MemberOffset moved = new MemberOffset(offset, resets, time, request.getMetadata());
         PutMember record = new PutMember(open.number(), request.getMember(), moved);
@@ -93,9 +99,8 @@ public final class MemberDecider {
         }
     }
 
-    private void evictIfFull(ConsumerGroup group, long time) {
+    private void evictIdlest(ConsumerGroup group, long time) {
         Map<String, MemberOffset> members = pipeline.view().members.of(group.number());
-        if (members.size() >= MAX_MEMBERS) {
             String idlest = Collections.min(
                             members.entrySet(),
                             Comparator.comparingLong(member -> Math.max(
@@ -104,7 +109,6 @@ public final class MemberDecider {
                     .getKey();
             fetchedMs.remove(new Reader(group.name(), idlest));
             pipeline.append(new ForgetMembers(group.number(), List.of(idlest)), time);
-        }
     }
 
     /** Members that are not there yet begin where they like. */
@@ -139,8 +143,8 @@ public final class MemberDecider {
                 .filter(member -> member.getValue().lastMs() < cutoffMs)
                 .map(Map.Entry::getKey)
                 .toList();
-        if (!idle.isEmpty()) {
-            pipeline.append(new ForgetMembers(group, idle), time);
+        for (int from = 0; from < idle.size(); from += FORGOTTEN_AT_ONCE) {
+            pipeline.append(new ForgetMembers(group, idle.subList(from, Math.min(idle.size(), from + FORGOTTEN_AT_ONCE))), time);
         }
     }
 

@@ -75,6 +75,20 @@ class TrafficMeterTest {
     }
 
     @Test
+    void longDepartedGroupsCountOnlyInTheirTopic() {
+        int groups = TrafficMeter.MAX_DEPARTED + 11;
+        for (int i = 0; i < groups; i++) {
+            meter.record(new PartitionSample(new GroupId(1, 0), 1, 0, 0, Map.of("g" + i, new PartitionSample.Position(1, 0))), 0);
+            meter.forget(topic -> false, group -> group.startsWith("g"));
+            meter.retain(id -> false);
+            tick(DAY);
+        }
+        assertThat(report(1, "g9").getConsumed().getDay().getMessages()).isZero();
+        assertThat(report(1, "g10").getConsumed().getDay().getMessages()).isEqualTo(1);
+        assertThat(report(1, "").getConsumed().getDay().getMessages()).isEqualTo(groups);
+    }
+
+    @Test
     void deletedTopicsAndGroupsLoseTheirSeriesButStayInTheTotals() {
         for (long topic = 1; topic <= 3; topic++) {
             sample(topic, 10, 10, 0, 0);

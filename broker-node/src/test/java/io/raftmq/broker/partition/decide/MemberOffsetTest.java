@@ -1,5 +1,8 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
+import io.raftmq.broker.partition.model.PartitionLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.TestPartition;
@@ -15,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class MemberOffsetTest {
     private static final long HOUR = 3_600_000;
 
-    private final TestPartition p = new TestPartition();
+    private TestPartition p = new TestPartition();
 
     private static CommitOffsetRequest.Builder of(String member, long offset) {
         return CommitOffsetRequest.newBuilder()
@@ -107,7 +110,23 @@ class MemberOffsetTest {
     }
 
     @Test
-    void aNewMemberOfAFullGroupReplacesTheLongestIdleOne() {
+    void aFullGroupRefusesOnlyNewMembersAndKeepsEveryOffset() {
+        p.produce(2);
+        for (int i = 0; i < MemberDecider.MAX_MEMBERS; i++) {
+            p.committed(commit("m" + i, 1));
+        }
+        p.refused(commit("new", 0), ErrorCode.INVALID_ARGUMENT);
+        p.committed(commit("m1", 2));
+        assertThat(LimitMeter.of(p.leader)).contains(new LimitUsage.Use(Limit.MEMBER_OFFSETS, 10_000, 10_000, "group all"));
+        p.reload();
+        assertThat(p.machine.groups().members("all")).hasSize(10_000);
+        assertThat(offset("m0")).isEqualTo(1);
+        assertThat(offset("m1")).isEqualTo(2);
+    }
+
+    @Test
+    void belowLevel4ANewMemberOfAFullGroupReplacesTheLongestIdleOne() {
+        p = new TestPartition(PartitionLimits.DEFAULT, 3);
         p.produce(1);
         for (int i = 0; i < MemberDecider.MAX_MEMBERS; i++) {
             p.now++;

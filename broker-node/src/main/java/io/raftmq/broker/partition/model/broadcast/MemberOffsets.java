@@ -52,6 +52,15 @@ public final class MemberOffsets {
         return Collections.unmodifiableSortedMap(members(group));
     }
 
+    /** How many members of the group are in memory. */
+    public int resident(int group) {
+        TreeMap<String, MemberOffset> own = byGroup.get(group);
+        if (own != null) {
+            return own.size();
+        }
+        return applied == null ? 0 : applied.resident(group);
+    }
+
     /** The lowest offset of any member; -1 if there is none. */
     public long slowest(int group) {
         return members(group).values().stream()
