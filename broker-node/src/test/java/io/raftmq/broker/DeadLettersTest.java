@@ -1,9 +1,8 @@
 package io.raftmq.broker;
 
-import java.util.function.Consumer;
-import io.raftmq.client.BatchResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.client.BatchResult;
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
@@ -35,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -117,10 +117,15 @@ class DeadLettersTest {
             Nodes.await("all are dead", () -> letters("bulk").size() == count);
         }
         BrokerNode node = trio.node(trio.leaderOf(uid));
-        List<String> exported = Orders.command(node, 0, "dlq export bulk").lines().filter(line -> line.startsWith("{")).toList();
+        List<String> exported = Orders.command(node, 0, "dlq export bulk")
+                .lines()
+                .filter(line -> line.startsWith("{"))
+                .toList();
         assertThat(exported).hasSize(count);
         assertThat(Set.copyOf(exported)).hasSize(count);
-        assertThat(Orders.command(node, 0, "dlq export bulk --key key-7")).containsOnlyOnce("bodyBase64").contains("\"Nw==\"");
+        assertThat(Orders.command(node, 0, "dlq export bulk --key key-7"))
+                .containsOnlyOnce("bodyBase64")
+                .contains("\"Nw==\"");
 
         Orders.command(node, 0, "dlq resend bulk --all");
         assertThat(letters("bulk")).isEmpty();
@@ -133,7 +138,14 @@ class DeadLettersTest {
 
     private static PushConsumer bulkConsumer(Consumer<MessageView> seen, ConsumeResult result) {
         return client.pushBatchConsumer(
-                PushConsumerOptions.builder("bulk").subscribe("bulk").startFrom(StartFrom.earliest()).lease(Duration.ofSeconds(10)).threads(2).batchSize(1_000).maxPendingMessages(8_000).build(),
+                PushConsumerOptions.builder("bulk")
+                        .subscribe("bulk")
+                        .startFrom(StartFrom.earliest())
+                        .lease(Duration.ofSeconds(10))
+                        .threads(2)
+                        .batchSize(1_000)
+                        .maxPendingMessages(8_000)
+                        .build(),
                 messages -> {
                     messages.forEach(seen);
                     return BatchResult.all(result);

@@ -1,6 +1,5 @@
 package io.raftmq.broker.admin;
 
-import java.util.Objects;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
@@ -10,6 +9,7 @@ import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.User;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;

@@ -1,7 +1,5 @@
 package io.raftmq.broker.takeover;
 
-import java.util.Objects;
-import java.util.stream.Stream;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Partitions;
@@ -14,11 +12,13 @@ import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.GroupId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,9 +63,15 @@ public final class TakeoverService implements AutoCloseable {
         if ((image.groups() != scanned || image.topics() != scannedTopics)
                 && image.featureLevel() >= FeatureLevel.TAKEOVER) {
             PersistentMap<String, ConsumerGroup> now = image.groups();
-            if (image.topics() != scannedTopics || changeMatters(scanned, now, image) || changeMatters(now, scanned, image)) {
-                read = now.values().stream().flatMap(TakeoverService::queuesReadBy).collect(Collectors.toSet());
-                groups = now.values().stream().filter(group -> needsTransfers(group, image)).toList();
+            if (image.topics() != scannedTopics
+                    || changeMatters(scanned, now, image)
+                    || changeMatters(now, scanned, image)) {
+                read = now.values().stream()
+                        .flatMap(TakeoverService::queuesReadBy)
+                        .collect(Collectors.toSet());
+                groups = now.values().stream()
+                        .filter(group -> needsTransfers(group, image))
+                        .toList();
             }
             scanned = now;
             scannedTopics = image.topics();
@@ -74,10 +80,14 @@ public final class TakeoverService implements AutoCloseable {
     }
 
     /** Most groups come and go without affecting any transfer, and so without a scan of all others. */
-    private boolean changeMatters(PersistentMap<String, ConsumerGroup> these, PersistentMap<String, ConsumerGroup> others, MetadataImage image) {
+    private boolean changeMatters(
+            PersistentMap<String, ConsumerGroup> these,
+            PersistentMap<String, ConsumerGroup> others,
+            MetadataImage image) {
         return these.keysDifferingIn(others).stream()
                 .map(name -> Objects.requireNonNull(these.get(name)))
-                .anyMatch(group -> needsTransfers(group, image) || queuesReadBy(group).findAny().isPresent());
+                .anyMatch(group -> needsTransfers(group, image)
+                        || queuesReadBy(group).findAny().isPresent());
     }
 
     private static Stream<String> queuesReadBy(ConsumerGroup group) {
@@ -88,7 +98,8 @@ public final class TakeoverService implements AutoCloseable {
 
     private boolean needsTransfers(ConsumerGroup group, MetadataImage image) {
         return group.takenOver()
-                || (!group.classic() && image.topic(SystemTopic.DEAD.of(group.name())).isPresent())
+                || (!group.classic()
+                        && image.topic(SystemTopic.DEAD.of(group.name())).isPresent())
                 || read.contains((group.classic() ? SystemTopic.DLQ : SystemTopic.DEAD).of(group.name()));
     }
 

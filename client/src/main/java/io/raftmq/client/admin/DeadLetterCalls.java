@@ -113,8 +113,12 @@ final class DeadLetterCalls {
 
     private static RaftMqException stopped(long taken, RaftMqException cause) {
         String reason = String.valueOf(cause.getMessage()).replaceFirst("^" + cause.code() + ": ", "");
-        return new RaftMqException(cause.code(), cause.retryable(), cause.outcomeUnknown(),
-                "stopped after " + taken + " dead letters; repeat it for the rest: " + reason, cause);
+        return new RaftMqException(
+                cause.code(),
+                cause.retryable(),
+                cause.outcomeUnknown(),
+                "stopped after " + taken + " dead letters; repeat it for the rest: " + reason,
+                cause);
     }
 
     private int take(

@@ -1,9 +1,5 @@
 package io.raftmq.client.cli;
 
-import java.io.Writer;
-import java.io.OutputStreamWriter;
-import java.nio.charset.StandardCharsets;
-import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.Admin;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
@@ -15,9 +11,13 @@ import io.raftmq.client.admin.ClusterAdmin;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.ops.MessageOps;
+import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.ops.json.MessageJson;
 import io.raftmq.client.ops.json.ResultJson;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +122,8 @@ final class DeadLetterCommand {
     @Command(description = "Prints dead letters and their messages, one JSON object per line. They stay in the queue.")
     int export(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
-            @ArgGroup(validate = false) @Nullable Which which) throws IOException {
+            @ArgGroup(validate = false) @Nullable Which which)
+            throws IOException {
         DeadLetterFilter selected = filter(which);
         try (RaftMqClient client = root.connect()) {
             warnOfDenied(client.admin(), group, selected.topic());

@@ -57,7 +57,9 @@ public enum Limit {
             "Delete unused groups with raftmq group delete, or lift the limit with raftmq cluster alter --feature-level 4."),
     MEMBERS("members", "Run fewer consumers, with more threads each."),
     BROADCAST_MEMBERS("broadcast members", "Put further members into a second group."),
-    MEMBER_OFFSETS("offsets of broadcast members", "Reuse member ids across restarts, or put new members into a second group. Unused offsets expire after 7 days."),
+    MEMBER_OFFSETS(
+            "offsets of broadcast members",
+            "Reuse member ids across restarts, or put new members into a second group. Unused offsets expire after 7 days."),
     SUBSCRIPTIONS("subscribed topics", "Divide the topics among several groups."),
     FILTERS("filters", "Give consumers with different filters their own groups."),
     FILTER_COMBINATIONS("combinations of filters", "Give consumers with different filters their own groups."),

@@ -1,11 +1,11 @@
 package io.raftmq.broker.monitor.stats;
 
-import java.util.Comparator;
 import io.raftmq.client.wire.proto.TrafficFigures;
 import io.raftmq.client.wire.proto.TrafficReport;
 import io.raftmq.client.wire.proto.TrafficRequest;
 import io.raftmq.store.GroupId;
 import java.time.LocalDate;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -64,7 +64,8 @@ final class TrafficMeter {
     synchronized void forget(LongPredicate deletedTopic, Predicate<String> registered) {
         stored.series.keySet().removeIf(key -> deletedTopic.test(key.topicUid()));
         Set<Key> gone = new HashSet<>(consumed.series.keySet());
-        gone.removeIf(key -> !deletedTopic.test(key.topicUid()) && (key.group().isEmpty() || registered.test(key.group())));
+        gone.removeIf(
+                key -> !deletedTopic.test(key.topicUid()) && (key.group().isEmpty() || registered.test(key.group())));
         if (!gone.isEmpty()) {
             samples.forEach((id, sample) ->
                     sample.groups().keySet().forEach(group -> gone.remove(new Key(id.topicUid(), group))));
@@ -88,7 +89,9 @@ final class TrafficMeter {
                 .skip(MAX_DEPARTED)
                 .forEach(each -> {
                     consumed.series.remove(each.getKey());
-                    consumed.series.computeIfAbsent(new Key(each.getKey().topicUid(), ""), absent -> new TrafficSeries()).addAll(each.getValue(), tick);
+                    consumed.series
+                            .computeIfAbsent(new Key(each.getKey().topicUid(), ""), absent -> new TrafficSeries())
+                            .addAll(each.getValue(), tick);
                 });
     }
 

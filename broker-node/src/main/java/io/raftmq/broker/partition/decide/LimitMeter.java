@@ -24,7 +24,11 @@ public final class LimitMeter {
         usage.add(Limit.PARTITION_GROUPS, state.groups.size(), limits.maxGroups());
         for (ConsumerGroup group : state.groups.all()) {
             new TableRoom(group, limits).measure(usage);
-            usage.add(Limit.MEMBER_OFFSETS, state.members.resident(group.number()), MemberDecider.MAX_MEMBERS, () -> "group " + group.name());
+            usage.add(
+                    Limit.MEMBER_OFFSETS,
+                    state.members.resident(group.number()),
+                    MemberDecider.MAX_MEMBERS,
+                    () -> "group " + group.name());
         }
         return usage.uses();
     }

@@ -1,7 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.client.wire.ErrorCode;
-import io.raftmq.meta.limit.Limit;
 import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.ModeRecord.ForgetMembers;
 import io.raftmq.broker.partition.format.ModeRecord.PutMember;
@@ -10,7 +8,9 @@ import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.broadcast.MemberOffsets.Member;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
+import io.raftmq.meta.limit.Limit;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -76,8 +76,11 @@ public final class MemberDecider {
         }
         if (stored == null && pipeline.view().members.of(open.number()).size() >= MAX_MEMBERS) {
             if (pipeline.keepsLedgers()) {
-                return new Decision.Refused<>(ErrorCode.INVALID_ARGUMENT,
-                        "group " + open.name() + " already has offsets of " + MAX_MEMBERS + " members in this partition. " + Limit.MEMBER_OFFSETS.advice(), 0);
+                return new Decision.Refused<>(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "group " + open.name() + " already has offsets of " + MAX_MEMBERS
+                                + " members in this partition. " + Limit.MEMBER_OFFSETS.advice(),
+                        0);
             }
             evictIdlest(open, time);
         }
@@ -101,14 +104,14 @@ public final class MemberDecider {
 
     private void evictIdlest(ConsumerGroup group, long time) {
         Map<String, MemberOffset> members = pipeline.view().members.of(group.number());
-            String idlest = Collections.min(
-                            members.entrySet(),
-                            Comparator.comparingLong(member -> Math.max(
-                                    member.getValue().lastMs(),
-                                    fetchedMs.getOrDefault(new Reader(group.name(), member.getKey()), 0L))))
-                    .getKey();
-            fetchedMs.remove(new Reader(group.name(), idlest));
-            pipeline.append(new ForgetMembers(group.number(), List.of(idlest)), time);
+        String idlest = Collections.min(
+                        members.entrySet(),
+                        Comparator.comparingLong(member -> Math.max(
+                                member.getValue().lastMs(),
+                                fetchedMs.getOrDefault(new Reader(group.name(), member.getKey()), 0L))))
+                .getKey();
+        fetchedMs.remove(new Reader(group.name(), idlest));
+        pipeline.append(new ForgetMembers(group.number(), List.of(idlest)), time);
     }
 
     /** Members that are not there yet begin where they like. */
@@ -144,7 +147,9 @@ public final class MemberDecider {
                 .map(Map.Entry::getKey)
                 .toList();
         for (int from = 0; from < idle.size(); from += FORGOTTEN_AT_ONCE) {
-            pipeline.append(new ForgetMembers(group, idle.subList(from, Math.min(idle.size(), from + FORGOTTEN_AT_ONCE))), time);
+            pipeline.append(
+                    new ForgetMembers(group, idle.subList(from, Math.min(idle.size(), from + FORGOTTEN_AT_ONCE))),
+                    time);
         }
     }
 

@@ -78,7 +78,10 @@ class TrafficMeterTest {
     void longDepartedGroupsCountOnlyInTheirTopic() {
         int groups = TrafficMeter.MAX_DEPARTED + 11;
         for (int i = 0; i < groups; i++) {
-            meter.record(new PartitionSample(new GroupId(1, 0), 1, 0, 0, Map.of("g" + i, new PartitionSample.Position(1, 0))), 0);
+            meter.record(
+                    new PartitionSample(
+                            new GroupId(1, 0), 1, 0, 0, Map.of("g" + i, new PartitionSample.Position(1, 0))),
+                    0);
             meter.forget(topic -> false, group -> group.startsWith("g"));
             meter.retain(id -> false);
             tick(DAY);

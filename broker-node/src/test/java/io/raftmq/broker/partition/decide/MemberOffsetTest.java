@@ -1,16 +1,16 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.meta.limit.Limit;
-import io.raftmq.meta.limit.LimitUsage;
-import io.raftmq.broker.partition.model.PartitionLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.TestPartition;
+import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
+import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.limit.LimitUsage;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -117,7 +117,8 @@ class MemberOffsetTest {
         }
         p.refused(commit("new", 0), ErrorCode.INVALID_ARGUMENT);
         p.committed(commit("m1", 2));
-        assertThat(LimitMeter.of(p.leader)).contains(new LimitUsage.Use(Limit.MEMBER_OFFSETS, 10_000, 10_000, "group all"));
+        assertThat(LimitMeter.of(p.leader))
+                .contains(new LimitUsage.Use(Limit.MEMBER_OFFSETS, 10_000, 10_000, "group all"));
         p.reload();
         assertThat(p.machine.groups().members("all")).hasSize(10_000);
         assertThat(offset("m0")).isEqualTo(1);

@@ -60,7 +60,9 @@ public final class MessageJson {
                     TEXT.list(),
                     each -> each.message() == null ? List.of() : each.message().keys());
 
-    public static final Shape<DeadLetter> EXPORTED_DEAD_LETTER = DEAD_LETTER.named("ExportedDeadLetter").with("message", STORED.type().orNull(), DeadLetter::message);
+    public static final Shape<DeadLetter> EXPORTED_DEAD_LETTER = DEAD_LETTER
+            .named("ExportedDeadLetter")
+            .with("message", STORED.type().orNull(), DeadLetter::message);
 
     public static final Shape<PendingTimer> TIMER = new Shape<PendingTimer>("Timer")
             .with("id", TEXT, PendingTimer::messageId)

@@ -21,6 +21,9 @@ public final class MemberOffsets {
 
     private final @Nullable MemberOffsets applied;
     private final Map<Integer, TreeMap<String, MemberOffset>> byGroup = new HashMap<>();
+    /** How many members of each group in {@link #byGroup} are at each offset, since every commit asks for the slowest. */
+    private final Map<Integer, TreeMap<Long, Integer>> atOffset = new HashMap<>();
+
     private IntFunction<SortedMap<String, MemberOffset>> dormant = group -> Collections.emptySortedMap();
 
     /** The applied ones, none yet. */
@@ -45,6 +48,7 @@ public final class MemberOffsets {
     /** Drops a leader's copies of all other groups. */
     public void retainCopies(Predicate<Integer> groups) {
         byGroup.keySet().removeIf(groups.negate());
+        atOffset.keySet().retainAll(byGroup.keySet());
     }
 
     /** The members of a group, by name. */
@@ -63,10 +67,16 @@ public final class MemberOffsets {
 
     /** The lowest offset of any member; -1 if there is none. */
     public long slowest(int group) {
-        return members(group).values().stream()
-                .mapToLong(MemberOffset::offset)
-                .min()
-                .orElse(-1);
+        if (byGroup.containsKey(group)) {
+            TreeMap<Long, Integer> counts = atOffset.get(group);
+            return counts == null || counts.isEmpty() ? -1 : counts.firstKey();
+        }
+        return applied != null
+                ? applied.slowest(group)
+                : members(group).values().stream()
+                        .mapToLong(MemberOffset::offset)
+                        .min()
+                        .orElse(-1);
     }
 
     public @Nullable MemberOffset find(int group, String member) {
@@ -88,7 +98,8 @@ public final class MemberOffsets {
 
     /** A member's offset is this from now on. */
     public void put(int group, String member, MemberOffset offset, MemberChanges changes) {
-        own(group).put(member, offset);
+        count(group, own(group).put(member, offset), -1);
+        count(group, offset, 1);
         changes.memberPut(group, member, offset);
     }
 
@@ -96,13 +107,17 @@ public final class MemberOffsets {
     public void reset(int group, long offset, MemberChanges changes) {
         own(group).replaceAll((name, member) -> {
             MemberOffset moved = new MemberOffset(offset, member.resets() + 1, member.lastMs(), "");
+            count(group, member, -1);
+            count(group, moved, 1);
             changes.memberPut(group, name, moved);
             return moved;
         });
     }
 
     public void remove(int group, String member, MemberChanges changes) {
-        if (own(group).remove(member) != null) {
+        MemberOffset removed = own(group).remove(member);
+        if (removed != null) {
+            count(group, removed, -1);
             changes.memberRemoved(group, member);
         }
     }
@@ -112,6 +127,7 @@ public final class MemberOffsets {
         if (!members(group).isEmpty()) {
             changes.membersRemoved(group);
         }
+        atOffset.remove(group);
         if (applied == null) {
             byGroup.remove(group);
         } else {
@@ -128,7 +144,19 @@ public final class MemberOffsets {
     }
 
     private TreeMap<String, MemberOffset> own(int group) {
-        return byGroup.computeIfAbsent(
-                group, number -> applied == null ? new TreeMap<>() : new TreeMap<>(applied.members(number)));
+        return byGroup.computeIfAbsent(group, number -> {
+            TreeMap<String, MemberOffset> copy =
+                    applied == null ? new TreeMap<>() : new TreeMap<>(applied.members(number));
+            copy.values().forEach(member -> count(number, member, 1));
+            return copy;
+        });
+    }
+
+    private void count(int group, @Nullable MemberOffset member, int change) {
+        if (member != null) {
+            TreeMap<Long, Integer> counts = atOffset.computeIfAbsent(group, number -> new TreeMap<>());
+            counts.merge(member.offset(), change, Integer::sum);
+            counts.remove(member.offset(), 0);
+        }
     }
 }
