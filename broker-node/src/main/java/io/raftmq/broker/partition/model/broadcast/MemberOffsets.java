@@ -143,7 +143,7 @@ public final class MemberOffsets {
         return applied == null ? dormant.apply(group) : applied.members(group);
     }
 
-    private TreeMap<String, MemberOffset> own(int group) {
+    private Map<String, MemberOffset> own(int group) {
         return byGroup.computeIfAbsent(group, number -> {
             TreeMap<String, MemberOffset> copy =
                     applied == null ? new TreeMap<>() : new TreeMap<>(applied.members(number));
