@@ -80,7 +80,7 @@ public enum ErrorCode {
     DAMAGED_DATA(23, Retry.AFTER_WAIT),
     /**
      * The disk is nearly full: sends are rejected, reads continue. Free disk space, shorten retention or move
-     * partitions to other nodes.
+     * partitions to other nodes. Dedupe keys, claims and timers beyond their share of the disk fail without a retry.
      */
     DISK_FULL(24, Retry.AFTER_WAIT),
     /**

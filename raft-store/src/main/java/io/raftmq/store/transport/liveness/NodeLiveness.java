@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Which peers of this node seem alive, and what time it is there. Peers are judged by everything that comes from them:
  * pings every 100 ms see to it that something does. A broken connection makes a peer suspect at once, silence after
- * 450 ms or {@linkplain TimeoutScale longer}, and so does a {@linkplain DiskHealth disk that hangs}. Thread-safe.
+ * 450 ms or {@linkplain TimeoutScale longer}, and so does a {@linkplain DiskHealth disk that hangs}. Overload
+ * lengthens the allowed silence. Thread-safe.
  */
 public final class NodeLiveness implements LinkObserver, AutoCloseable {
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(450);
