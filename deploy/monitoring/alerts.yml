@@ -283,6 +283,15 @@ groups:
           description: >-
             Run `raftmq doctor`, which names the node, partition, group or address and says what to do. See docs/reference/limits.md.
 
+      - alert: RaftmqOverloaded
+        expr: raftmq_timeout_slack_seconds > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} or its peers are overloaded'
+          description: >-
+            Raft timeouts are longer than usual, so a failover takes longer. Add CPU or reduce the load. See docs/operations/recovery.md.
+
       - alert: RaftmqOpenFiles
         expr: process_files_open_files{job=~"raftmq.*"} / process_files_max_files > 0.8
         for: 5m
