@@ -223,7 +223,8 @@ the full log is in $DIR/n$1.log"
 show_log() { tail -n 25 "$DIR/n$1.log" >&2 2>/dev/null || true; }
 
 # Whether process $1 runs. One that has ended stays in the list until its parent asks, which in some containers nobody does.
-is_running() { kill -0 "$1" 2>/dev/null && ! grep -qs '^State:[[:space:]]*Z' "/proc/$1/status"; }
+# A process shows as a zombie once its first thread has exited, but holds its ports and locks until the last one has.
+is_running() { kill -0 "$1" 2>/dev/null && [ "$(grep -csE '^(State:[[:space:]]*Z|Threads:[[:space:]]*1$)' "/proc/$1/status")" != 2 ]; }
 
 # Waits up to $2 seconds until process $1 is gone.
 await_gone() {
