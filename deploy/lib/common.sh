@@ -81,25 +81,22 @@ jvm_command() {
   # sample would print a line a partition, and none be taken. So the JVM is given one that nobody uses (SIGSTKFLT).
   export _JAVA_SR_SIGNUM=${_JAVA_SR_SIGNUM:-16}
   JVM=("$JAVA" "@$DEPLOY_DIR/lib/jvm.options")
-  local options=${RAFTMQ_JVM_OPTS:-} collector=' -XX:[+]Use[A-Za-z0-9]+GC ' heap=' -Xmx([^ ]+)'
-  # JAVA_OPTS often opens a debug or JMX port, which only one process can have.
-  if [ "${1:-}" = server ] || [ "${1:-}" = standalone ]; then options="${JAVA_OPTS:-} $options"; fi
-  local chosen=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $options ${_JAVA_OPTIONS:-} "
-  if [ $# -gt 0 ]; then
-    . "$DEPLOY_DIR/lib/sizing.sh"
-    # shellcheck disable=SC2086
-    size_node "$1" $chosen
-  else
-    # The JVM refuses two collectors, and an initial heap above the maximum.
-    [[ ${chosen//[[:space:]]/ } =~ $collector ]] || JVM+=("@$DEPLOY_DIR/lib/collector.options")
-    if [[ " ${options//[[:space:]]/ }" =~ $heap ]]; then JVM+=("-Xms${BASH_REMATCH[1]}"); fi
-  fi
   # Messages pass through the whole young generation, and miss the processor's table of pages less often where these are huge.
   # A JVM refuses the flag on other systems than Linux, and warns where the kernel has none to give.
   if grep -qs '\[always\]\|\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then JVM+=(-XX:+UseTransparentHugePages); fi
-  # Split on purpose: the variable holds several flags.
-  # shellcheck disable=SC2206
-  JVM+=($options -cp "$RAFTMQ_LIB/*")
+  if [ $# -gt 0 ]; then
+    . "$DEPLOY_DIR/lib/sizing.sh"
+    add_node_options "$1"
+  else
+    # The JVM refuses two collectors, and an initial heap above the maximum.
+    local own=" ${RAFTMQ_JVM_OPTS:-} " collector='-XX:[+]Use[A-Za-z0-9]+GC[[:space:]]' heap='[[:space:]]-Xmx([^[:space:]]+)'
+    [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}$own" =~ $collector ]] || JVM+=("@$DEPLOY_DIR/lib/collector.options")
+    if [[ $own =~ $heap ]]; then JVM+=("-Xms${BASH_REMATCH[1]}"); fi
+    # Split on purpose: the variable holds several flags.
+    # shellcheck disable=SC2206
+    JVM+=($own)
+  fi
+  JVM+=(-cp "$RAFTMQ_LIB/*")
 }
 
 # Replaces this process with a main class of the chaos suite. usage: exec_suite CLASS [ARGUMENT...]

@@ -59,3 +59,24 @@ size_node() {
   fi
   JVM+=(${last[@]+"${last[@]}"})
 }
+
+# Prints the words that do not match a pattern. usage: without PATTERN WORDS
+without() {
+  local word
+  for word in $2; do [[ $word =~ ^($1) ]] || printf '%s ' "$word"; done
+}
+
+# Appends the sizes and the user's options to JVM. usage: add_node_options server|standalone|local
+# shellcheck disable=SC2086,SC2207 # the variables hold several flags
+add_node_options() {
+  local heap='-Xm[xs]|-XX:(Max|Initial)(HeapSize|RAMPercentage|RAMFraction)=' collector='-XX:[+]Use[A-Za-z0-9]+GC'
+  local own=${RAFTMQ_JVM_OPTS:-} general=${JAVA_OPTS:-} inherited
+  # JAVA_OPTS often opens a debug or JMX port, which only one process can have.
+  if [ "$1" = local ]; then general=''; fi
+  if [[ $own =~ $collector ]]; then general=$(without "$collector" "$general"); fi
+  inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $general"
+  # The heap comes from one place. One that is meant for a whole machine does not apply to each node of a local cluster.
+  if [ "$1" = local ] || [[ $own =~ $heap ]]; then inherited=$(without "$heap" "$inherited"); fi
+  size_node "$1" $inherited $own ${_JAVA_OPTIONS:-}
+  JVM+=($(without "$heap" "$general $own"))
+}

@@ -40,6 +40,7 @@ class JvmCommandTest {
         "server, RAFTMQ_JVM_OPTS, -XX:MaxRAM=2g -Xms1g, 1024, Serial, 512",
         "server, JAVA_TOOL_OPTIONS, -XX:MaxRAM=2g -XX:MaxRAMPercentage=50 -XX:InitialRAMPercentage=25, 1024, Serial, 512",
         "server, JDK_JAVA_OPTIONS, -Xmx256m -XX:+UseParallelGC -XX:MaxDirectMemorySize=100m, 256, Parallel, 100",
+        "server, RAFTMQ_JVM_OPTS, -Xmx563m, 564, Serial, 512",
         "server, JAVA_OPTS, -Xmx1g -Xmx300m, 300, Serial, 512",
         "standalone, JAVA_OPTS, -XX:MaxRAM=64g, 512, Serial, 512",
         "dump, JAVA_TOOL_OPTIONS, -XX:+UseG1GC, 512, G1, 512"
@@ -55,6 +56,15 @@ class JvmCommandTest {
                         "-XX:MaxHeapSize=" + (heapMib << 20) + " ",
                         "-XX:+Use" + collector + "GC",
                         "-XX:MaxDirectMemorySize=" + (directMib << 20) + " ");
+    }
+
+    @Test
+    void theNodesOwnHeapAndCollectorReplaceThoseOfJavaOpts() throws Exception {
+        Map<String, String> environment = Map.of("JAVA_HOME", System.getProperty("java.home"), "RAFTMQ_NO_BUILD", "yes", "JAVA_OPTS", "-Xms2g -Xmx2g -XX:+UseG1GC -XX:MaxMetaspaceSize=256m",
+          "RAFTMQ_JVM_OPTS", "-Xmx512m -XX:+UseParallelGC -XX:+PrintCommandLineFlags -version");
+        Script run = Script.run(environment, "raftmq", "server");
+        assertThat(run.exitCode()).as(run.output()).isZero();
+        assertThat(run.output()).contains("-XX:MaxHeapSize=536870912 ", "-XX:+UseParallelGC", "-XX:MaxMetaspaceSize=268435456");
     }
 
     @Test
