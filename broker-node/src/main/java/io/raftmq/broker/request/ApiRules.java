@@ -10,7 +10,6 @@ import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
-import io.raftmq.client.wire.proto.RedeliverRequest;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
 import io.raftmq.client.wire.proto.Subscription;
@@ -163,7 +162,7 @@ final class ApiRules {
         for (var taking : List.of(ApiKey.RESEND_DEAD_LETTERS, ApiKey.DELETE_DEAD_LETTERS)) {
             rule(taking, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getGroup()));
         }
-        group(ApiKey.REDELIVER, RedeliverRequest::getTopicUid, RedeliverRequest::getGroup);
+        rule(ApiKey.REDELIVER, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getGroup()));
         group(ApiKey.CLAIM, ClaimRequest::getTopicUid, ClaimRequest::getGroup);
         group(ApiKey.SETTLE_CLAIM, SettleClaimRequest::getTopicUid, SettleClaimRequest::getGroup);
         group(ApiKey.CLAIM_BATCH, ClaimBatchRequest::getTopicUid, ClaimBatchRequest::getGroup);

@@ -19,6 +19,7 @@ import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FlushMode;
 import io.raftmq.client.wire.proto.ListDeadLettersRequest;
 import io.raftmq.client.wire.proto.ReceiveRequest;
+import io.raftmq.client.wire.proto.RedeliverRequest;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.client.wire.scram.Verifier;
@@ -209,6 +210,11 @@ class ApiRulesTest {
                         .setTopicUid(1)
                         .setGroup("shop")
                         .build(),
+                user,
+                "--receive %DEAD%shop");
+        refused(
+                ApiKey.REDELIVER,
+                RedeliverRequest.newBuilder().setTopicUid(1).setGroup("shop").build(),
                 user,
                 "--receive %DEAD%shop");
         for (String name : List.of("%DEAD%shop", "%DLQ%shop", "%DLQ%shop/orders")) {

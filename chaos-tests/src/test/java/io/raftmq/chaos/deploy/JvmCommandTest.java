@@ -60,11 +60,19 @@ class JvmCommandTest {
 
     @Test
     void theNodesOwnHeapAndCollectorReplaceThoseOfJavaOpts() throws Exception {
-        Map<String, String> environment = Map.of("JAVA_HOME", System.getProperty("java.home"), "RAFTMQ_NO_BUILD", "yes", "JAVA_OPTS", "-Xms2g -Xmx2g -XX:+UseG1GC -XX:MaxMetaspaceSize=256m",
-          "RAFTMQ_JVM_OPTS", "-Xmx512m -XX:+UseParallelGC -XX:+PrintCommandLineFlags -version");
+        Map<String, String> environment = Map.of(
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "RAFTMQ_NO_BUILD",
+                "yes",
+                "JAVA_OPTS",
+                "-Xms2g -Xmx2g -XX:+UseG1GC -XX:MaxMetaspaceSize=256m",
+                "RAFTMQ_JVM_OPTS",
+                "-Xmx512m -XX:+UseParallelGC -XX:+PrintCommandLineFlags -version");
         Script run = Script.run(environment, "raftmq", "server");
         assertThat(run.exitCode()).as(run.output()).isZero();
-        assertThat(run.output()).contains("-XX:MaxHeapSize=536870912 ", "-XX:+UseParallelGC", "-XX:MaxMetaspaceSize=268435456");
+        assertThat(run.output())
+                .contains("-XX:MaxHeapSize=536870912 ", "-XX:+UseParallelGC", "-XX:MaxMetaspaceSize=268435456");
     }
 
     @Test
