@@ -74,7 +74,7 @@ use_utf8_without_locale() {
 }
 
 # Fills JVM with the beginning of every command line: java, flags, class path.
-# usage: jvm_command [server|standalone|local]; without an argument, for a tool
+# usage: jvm_command [tool|server|standalone|local]
 jvm_command() {
   use_utf8_without_locale
   # The JVM stops threads by SIGUSR2 when a flight recording samples them, and JRaft takes that signal for itself: each
@@ -84,9 +84,10 @@ jvm_command() {
   # Messages pass through the whole young generation, and miss the processor's table of pages less often where these are huge.
   # A JVM refuses the flag on other systems than Linux, and warns where the kernel has none to give.
   if grep -qs '\[always\]\|\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then JVM+=(-XX:+UseTransparentHugePages); fi
-  if [ $# -gt 0 ]; then
+  local kind=${1:-tool}
+  if [ "$kind" != tool ]; then
     . "$DEPLOY_DIR/lib/sizing.sh"
-    add_node_options "$1"
+    add_node_options "$kind"
   else
     # The JVM refuses two collectors, and an initial heap above the maximum.
     local own=" ${RAFTMQ_JVM_OPTS:-} " collector='-XX:[+]Use[A-Za-z0-9]+GC[[:space:]]' heap='[[:space:]]-Xmx([^[:space:]]+)'

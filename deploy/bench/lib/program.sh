@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Runs a benchmark that starts its own clusters, in directories named cluster-*, and stops them however it ends.
 
 clean_up() {
