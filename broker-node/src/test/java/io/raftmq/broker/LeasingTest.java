@@ -39,6 +39,7 @@ import io.raftmq.store.GroupId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -175,7 +176,7 @@ class LeasingTest {
     }
 
     @Test
-    void longPollsBehindStalledMessageGroupsEndWithBusy() throws Exception {
+    void longPollsPassStalledMessageGroups() throws Exception {
         ReceiveRequest poll = ReceiveRequest.newBuilder()
                 .setTopicUid(topic("stalled", 0))
                 .setGroup("stalled")
@@ -191,6 +192,29 @@ class LeasingTest {
                         .body("m")
                         .build())
                 .toList());
+        producer.send(
+                Message.builder("stalled").messageGroup("healthy").body("m").build());
+        Nodes.await("the healthy message", () -> {
+            WireProbe.Reply reply = node.ask(ApiKey.RECEIVE, poll);
+            return !reply.failed()
+                    && reply.as(ReceiveResponse.parser()).getLeasesList().stream()
+                            .anyMatch(lease -> lease.getFirstOffset() == 10_100);
+        });
+    }
+
+    @Test
+    void longPollsOfAGroupWithTooManyLeasesEndWithBusy() throws Exception {
+        ReceiveRequest poll = ReceiveRequest.newBuilder()
+                .setTopicUid(topic("leased", 0))
+                .setGroup("leased")
+                .setStart(io.raftmq.client.wire.proto.StartFrom.START_EARLIEST)
+                .setMaxMessages(1_000)
+                .setInvisibleMs((int) LEASE.toMillis())
+                .setMaxWaitMs(20)
+                .build();
+        for (int i = 0; i < 11; i++) {
+            producer.sendBatch(Collections.nCopies(10_000, Message.of("leased", new byte[1])));
+        }
         Nodes.await("refused", () -> node.ask(ApiKey.RECEIVE, poll).failed());
         assertThat(SingleNode.code(node.ask(ApiKey.RECEIVE, poll))).isEqualTo(ErrorCode.BUSY);
     }
