@@ -34,7 +34,7 @@ final class UnknownKeys {
                 .flatMap(text -> Setting.of(text.replaceFirst("[,:].*", "")));
     }
 
-    /** What RaftMQ has in place of a RocketMQ key, as a sentence. */
+    /** Returns a sentence that names RaftMQ's equivalent of a RocketMQ key. */
     static Optional<String> advice(String rocketMqKey) {
         return Optional.ofNullable(ofRocketMq(rocketMqKey.toLowerCase(Locale.ROOT)))
                 .map(UnknownKeys::sentence);

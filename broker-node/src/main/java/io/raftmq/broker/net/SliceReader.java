@@ -21,7 +21,7 @@ final class SliceReader extends ChannelOutboundHandlerAdapter {
 
     private static final int PIECE = 64 << 10;
 
-    /** Without spare response memory, one piece of this size is on its way at a time. */
+    /** Without spare response memory, one piece of this size is in flight at a time. */
     private static final int SMALL_PIECE = 16 << 10;
 
     @SuppressWarnings("NullAway.Init") // made as soon as the channel is known
@@ -76,7 +76,7 @@ final class SliceReader extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** Returns false if it has to wait for the pieces that are on their way. */
+    /** Returns false if it has to wait for the pieces in flight. */
     private boolean sendNext(ChannelHandlerContext ctx) throws IOException {
         Connection connection = ctx.channel().attr(WireServer.CONNECTION).get();
         boolean spare = connection == null || connection.responses().takeSpare(PIECE);

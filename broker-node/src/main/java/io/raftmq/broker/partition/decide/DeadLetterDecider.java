@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves messages into dead letter queues and out of them. Only the disk limits a queue.
- * Letters are read from the applied state, so one that is on its way into
- * a queue is not seen yet, and one that is on its way out is left alone.
+ * Letters are read from the applied state, so one whose addition is in flight
+ * is not seen yet, and one whose removal is in flight is skipped.
  */
 public final class DeadLetterDecider {
-    /** Letters of a deleted group that are on their way out at one time. */
+    /** The limit on removals in flight for a deleted group's letters. */
     private static final int MAX_CLEARED = 5_000;
     /** Letters that one request, or one round of cleaning up, takes out. */
     static final int MOST_AT_ONCE = 1_000;
