@@ -175,8 +175,8 @@
                     <exclude>%regex[io.netty.(buffer.search|handler.(flow|codec.(bytes|json|serialization|string))).*]</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>
                     <exclude>META-INF/versions/**</exclude>
-                    <exclude>%regex[io.netty.handler.(address|ipfilter|logging|pcap|traffic).*]</exclude>
-                    <exclude>%regex[io.netty.channel.(oio|pool|socket.oio).*]</exclude>
+                    <exclude>%regex[io.netty.handler.(address|ipfilter|logging|pcap|stream|timeout|traffic).*]</exclude>
+                    <exclude>%regex[io.netty.channel.(embedded|group|local|oio|pool|socket.oio).*]</exclude>
                     <exclude>%regex[io.netty.util.collection.(Byte|Char|Short).*]</exclude>
                   </excludes>
                 </filter>
