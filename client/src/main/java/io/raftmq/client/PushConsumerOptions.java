@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param orderly whether each partition is consumed in order, one message and one member at a time, like a single
  *     message group. All members must agree. The default, false, preserves order only within message groups
  * @param messageGroupRun how many messages of one message group are leased at once and then consumed in sequence, 1 to
- *     1,000; default 16. Higher values save round trips
+ *     1,000; default 16, or {@code messageGroupAckWindow} if that is larger. Higher values save round trips
  * @param batchSize the maximum number of messages per call of a batch listener, 1 to 1,000; default 32
  * @param batchWait how long the first message of a batch waits for more, at most 10 s; default zero
  * @param revision the application's version number for its subscriptions; default 0. Raise it to stop the
@@ -47,6 +47,10 @@ import org.jspecify.annotations.Nullable;
  * @param closeTimeout how long {@link PushConsumer#close} waits for running listeners, 0 to 7 days; default 10 s
  * @param keepAlive whether the JVM keeps running from {@link PushConsumer#start} until the consumer is closed, even after
  *     {@code main} has returned; default false
+ * @param messageGroupAckWindow how many messages of one message group, or of an orderly consumer's partition, may be
+ *     started and not yet acknowledged, 1 to {@code messageGroupRun}; default 1. They are still processed one at a time.
+ *     Higher values save the wait for each acknowledgement's commit, but a crash or a lost lease repeats up to that many
+ *     messages, in order. It must be 1 in modes other than shared, which never wait for a commit
  */
 public record PushConsumerOptions(
         String group,
@@ -69,12 +73,14 @@ public record PushConsumerOptions(
         Duration maxProcessing,
         List<ConsumerInterceptor> interceptors,
         Duration closeTimeout,
-        boolean keepAlive) {
+        boolean keepAlive,
+        int messageGroupAckWindow) {
 
     private static final Duration MESSAGE_GROUP_LEASE = Duration.ofSeconds(10);
+    private static final int MESSAGE_GROUP_RUN = 16;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Creates options with the defaults for {@code closeTimeout} and {@code keepAlive}. */
+    /** Creates options with the defaults for {@code closeTimeout} and the options after it. */
     public PushConsumerOptions(
             String group,
             Map<String, String> subscriptions,
@@ -119,6 +125,54 @@ public record PushConsumerOptions(
                 false);
     }
 
+    /** Creates options with the default for {@code messageGroupAckWindow}. */
+    public PushConsumerOptions(
+            String group,
+            Map<String, String> subscriptions,
+            PushMode mode,
+            @Nullable String member,
+            int threads,
+            @Nullable Duration lease,
+            StartFrom startFrom,
+            int maxPendingMessages,
+            long maxPendingBytes,
+            List<Duration> retryDelays,
+            int attempts,
+            Duration ackDelay,
+            boolean orderly,
+            int messageGroupRun,
+            long revision,
+            int batchSize,
+            Duration batchWait,
+            Duration maxProcessing,
+            List<ConsumerInterceptor> interceptors,
+            Duration closeTimeout,
+            boolean keepAlive) {
+        this(
+                group,
+                subscriptions,
+                mode,
+                member,
+                threads,
+                lease,
+                startFrom,
+                maxPendingMessages,
+                maxPendingBytes,
+                retryDelays,
+                attempts,
+                ackDelay,
+                orderly,
+                messageGroupRun,
+                revision,
+                batchSize,
+                batchWait,
+                maxProcessing,
+                interceptors,
+                closeTimeout,
+                keepAlive,
+                1);
+    }
+
     public PushConsumerOptions {
         interceptors = List.copyOf(interceptors);
         Checks.name(group, "group");
@@ -146,7 +200,13 @@ public record PushConsumerOptions(
         Checks.between(closeTimeout, Duration.ZERO, Duration.ofDays(7), "closeTimeout");
         Checks.require(revision >= 0, "the revision must not be negative");
         Checks.between(ackDelay, Duration.ofMillis(1), Duration.ofSeconds(10), "ackDelay");
+        Checks.between(messageGroupAckWindow, 1, 1_000, "messageGroupAckWindow");
         Checks.between(messageGroupRun, 1, 1_000, "messageGroupRun");
+        Checks.require(
+                messageGroupAckWindow <= messageGroupRun, "messageGroupAckWindow must not exceed messageGroupRun");
+        Checks.require(
+                messageGroupAckWindow == 1 || mode == PushMode.SHARED,
+                "messageGroupAckWindow requires shared mode; other modes commit offsets and never wait for an ack");
     }
 
     /**
@@ -177,7 +237,8 @@ public record PushConsumerOptions(
         private List<Duration> retryDelays = List.of();
         private Duration ackDelay = Duration.ofMillis(5);
         private boolean orderly;
-        private int messageGroupRun = 16;
+        private @Nullable Integer messageGroupRun;
+        private int messageGroupAckWindow = 1;
         private long revision;
         private int batchSize = 32;
         private Duration batchWait = Duration.ZERO;
@@ -268,6 +329,11 @@ public record PushConsumerOptions(
             return this;
         }
 
+        public Builder messageGroupAckWindow(int value) {
+            messageGroupAckWindow = value;
+            return this;
+        }
+
         public Builder batchSize(int value) {
             batchSize = value;
             return this;
@@ -324,14 +390,15 @@ public record PushConsumerOptions(
                     attempts,
                     ackDelay,
                     orderly,
-                    messageGroupRun,
+                    messageGroupRun == null ? Math.max(MESSAGE_GROUP_RUN, messageGroupAckWindow) : messageGroupRun,
                     revision,
                     batchSize,
                     batchWait,
                     maxProcessing,
                     interceptors,
                     closeTimeout,
-                    keepAlive);
+                    keepAlive,
+                    messageGroupAckWindow);
         }
     }
 }

@@ -31,6 +31,8 @@ final class ListenerOptions {
         PushConsumerOptions.Builder options = PushConsumerOptions.builder(group)
                 .mode(listener.mode())
                 .orderly(listener.orderly())
+                .messageGroupAckWindow(
+                        number("messageGroupAckWindow", method.resolve(listener.messageGroupAckWindow())))
                 .threads(threads.isEmpty() ? defaults.threads() : number("threads", threads))
                 .startFrom(startFrom(startFrom.isEmpty() ? defaults.startFrom() : startFrom))
                 .revision(number("revision", method.resolve(listener.revision())))

@@ -41,6 +41,9 @@ public @interface RaftMqListener {
     /** Whether each whole partition is consumed in order, not only each message group. */
     boolean orderly() default false;
 
+    /** How many messages of one message group may be started and not yet acknowledged. A crash repeats that many. */
+    String messageGroupAckWindow() default "1";
+
     /** The number of threads; by default {@code raftmq.listener.threads}. */
     String threads() default "";
 

@@ -37,6 +37,7 @@ class ListenersTest {
                 group = "${group:billing}",
                 filter = "${filter:paid}",
                 threads = "${threads:2}",
+                messageGroupAckWindow = "${window:8}",
                 revision = "4")
         void collect(MessageView message, List<T> orders) throws IOException {
             if (orders.isEmpty()) {
@@ -94,6 +95,7 @@ class ListenersTest {
                             .subscribe("b", "paid")
                             .threads(2)
                             .revision(4)
+                            .messageGroupAckWindow(8)
                             .keepAlive(true)
                             .build());
             assertThat(fake.options.get("cache").member()).isEqualTo("m1");

@@ -15,6 +15,7 @@ final class HeldMessage {
     private final boolean suspect;
     private final ClaimPipeline.@Nullable Ticket ticket;
     private volatile @Nullable ClaimWatch claims;
+    private volatile @Nullable AckWindow window;
     private long leaseId;
     private long deadlineNanos;
     private boolean renewing;
@@ -60,6 +61,21 @@ final class HeldMessage {
     boolean isUnclaimed() {
         ClaimWatch watch = claims;
         return watch != null && watch.isUnclaimed(message);
+    }
+
+    void join(AckWindow shared) {
+        window = shared;
+    }
+
+    /** Null if the message starts after the previous ack of its lane, and the next one after its own. */
+    @Nullable
+    AckWindow window() {
+        return window;
+    }
+
+    boolean isWindowBroken() {
+        AckWindow shared = window;
+        return shared != null && shared.isBroken();
     }
 
     boolean isSuspect() {
@@ -124,9 +140,9 @@ final class HeldMessage {
         return !begun && settle(then);
     }
 
-    /** Whether the lease has run out or was taken away. */
+    /** Whether the lease has run out, was taken away or was given up. */
     synchronized boolean isLost(long nowNanos) {
-        return lost || nowNanos - deadlineNanos >= 0;
+        return lost || isWindowBroken() || nowNanos - deadlineNanos >= 0;
     }
 
     /** The lease to renew, if it runs out within {@code marginNanos}; null if it is not time or not ours any more. */

@@ -8,6 +8,7 @@ import io.raftmq.client.claim.ClaimPipeline;
 import io.raftmq.client.net.ClientThreads;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -73,6 +74,7 @@ final class HeldMessages {
         counters.received.add(messages.size());
         counters.pending.add(messages.size());
         List<HeldMessage> arrived = new ArrayList<>(messages.size());
+        Map<String, AckWindow> windows = new HashMap<>();
         for (MessageView message : messages) {
             Lease lease = message.lease();
             String lane = terms.lane(message);
@@ -82,6 +84,9 @@ final class HeldMessages {
             long deadlineNanos = leasedSince + life.toNanos();
             ClaimPipeline.Ticket ticket = lane == null && !suspect ? claims.enqueue(message, deadlineNanos) : null;
             HeldMessage mine = new HeldMessage(message, lease == null ? 0 : lease.id(), deadlineNanos, suspect, ticket);
+            if (lane != null && terms.options().messageGroupAckWindow() > 1) {
+                joinWindow(mine, lane, windows);
+            }
             held.put(mine.place(), mine);
             if (lane == null || lanes.enter(lane, mine)) {
                 arrived.add(mine);
@@ -92,6 +97,20 @@ final class HeldMessages {
         } else {
             handOver(arrived); // not before all have queued up: one that fails at once takes those behind it along
         }
+    }
+
+    /** A suspect joins none: the broker counts a crash against it only if it is the head of its lane. */
+    private void joinWindow(HeldMessage mine, String lane, Map<String, AckWindow> windows) {
+        if (mine.isSuspect()) {
+            windows.remove(lane);
+            return;
+        }
+        AckWindow window = windows.get(lane);
+        if (window == null || !window.extend(mine.leaseId())) {
+            window = new AckWindow(terms.options().messageGroupAckWindow(), mine.leaseId());
+            windows.put(lane, window);
+        }
+        mine.join(window);
     }
 
     private void handOver(List<HeldMessage> messages) {
@@ -170,8 +189,7 @@ final class HeldMessages {
         return mine.settle(lease -> {
             held.remove(mine.place(), mine);
             if (failure != null) {
-                outcomes.fail(lease, withDelay(failure, mine.message().attempt()));
-                endTurn(mine, false);
+                fail(mine, lease, failure);
             } else if (terms.lane(mine.message()) == null) {
                 outcomes.ack(lease);
             } else {
@@ -180,11 +198,28 @@ final class HeldMessages {
         });
     }
 
+    /** The broker counts an attempt, and applies its delay, only for the head of a lane, so earlier acks go first. */
+    private void fail(HeldMessage mine, LeasedOffset lease, Failure failure) {
+        laneAcks.afterEarlierAcks(mine, committed -> {
+            if (committed) {
+                outcomes.fail(lease, withDelay(failure, mine.message().attempt()));
+            } else {
+                counters.lateAcks.increment();
+            }
+            endTurn(mine, false);
+        });
+    }
+
     /** Keeps a thread's place for the next message of its lane, but not while the partition has no leader. */
     private void ackInLane(HeldMessage mine, LeasedOffset lease) {
+        CompletableFuture<Boolean> turn = laneAcks.ack(mine, lease, mine.nanosSinceBegin());
+        if (turn.isDone()) {
+            endTurn(mine, turn.join());
+            return;
+        }
         prefetch.add();
         Timeout expiry = threads.after(LANE_RESERVATION, prefetch::remove);
-        var unused = laneAcks.ack(mine, lease, mine.nanosSinceBegin()).thenAccept(acked -> {
+        var unused = turn.thenAccept(acked -> {
             endTurn(mine, acked);
             if (expiry == null || expiry.cancel()) {
                 prefetch.remove();
@@ -296,7 +331,8 @@ final class HeldMessages {
 
     CompletableFuture<?> flushOutcomes() {
         return CompletableFuture.allOf(renewals.answered(), laneRenewals.answered(), claims.drained())
-                .thenCompose(nothing -> CompletableFuture.allOf(outcomes.flush(), laneAcks.drained()));
+                .thenCompose(nothing -> CompletableFuture.allOf(outcomes.flush(), laneAcks.drained()))
+                .thenCompose(nothing -> outcomes.flush()); // failures that waited for acks
     }
 
     /** From now on messages are handed back instead of being begun. */

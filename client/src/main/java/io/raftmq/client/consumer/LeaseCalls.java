@@ -45,7 +45,7 @@ final class LeaseCalls {
     /** A consumer that closes does not wait long for a broker in trouble. */
     private static final Duration CANCEL_PATIENCE = Duration.ofSeconds(1);
     /** Brokers refuse a request with more. */
-    private static final int MAX_RUNS = 1_000;
+    static final int MAX_RUNS = 1_000;
     /** One answer is decoded up to so many uncompressed bytes. */
     static final int MAX_DECODED_BYTES = 16 << 20;
 

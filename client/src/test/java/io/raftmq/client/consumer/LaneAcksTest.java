@@ -6,7 +6,9 @@ import io.raftmq.client.Await;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.net.ClientThreads;
 import io.raftmq.client.wire.proto.AckRun;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -64,6 +66,77 @@ class LaneAcksTest {
         assertThat(requestSizes).containsExactly(2);
         ack(acks, successor.join(), 3);
         assertThat(requestSizes).containsExactly(2, 2);
+    }
+
+    private static List<HeldMessage> inWindow(int size, int count) {
+        AckWindow window = new AckWindow(size, 1);
+        List<HeldMessage> messages = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            assertThat(i == 0 || window.extend(1)).isTrue();
+            HeldMessage message = new HeldMessage(null, 1, System.nanoTime() + LONG.toNanos(), false, null);
+            message.join(window);
+            messages.add(message);
+        }
+        return messages;
+    }
+
+    @Test
+    void aWindowSharesARequestAndItsLastMessageWaitsForAllAcks() {
+        LaneAcks acks = acks(LONG);
+        List<HeldMessage> run = inWindow(3, 4);
+        acks.expect(run.get(0));
+        assertThat(ack(acks, run.get(0), 0)).isCompletedWithValue(true);
+        assertThat(ack(acks, run.get(1), 1)).isCompletedWithValue(true);
+        CompletableFuture<Boolean> full = ack(acks, run.get(2), 2);
+        assertThat(full).isNotDone();
+        assertThat(requestSizes).containsExactly(3);
+        responses.get(0).complete(List.of(0));
+        assertThat(full).isCompletedWithValue(true);
+        assertThat(ack(acks, run.get(3), 3)).isNotDone();
+    }
+
+    @Test
+    void nothingOfAWindowIsSentOrStartedAfterAnAckWasGivenUp() {
+        LaneAcks acks = acks(LONG);
+        List<HeldMessage> run = inWindow(4, 4);
+        ack(acks, run.get(0), 0);
+        ack(acks, run.get(1), 1);
+        List<Boolean> mayFail = new ArrayList<>();
+        acks.afterEarlierAcks(run.get(2), mayFail::add);
+        run.get(0).notRenewed(true);
+        responses.get(0).completeExceptionally(new IOException("no leader"));
+        assertThat(requestSizes).containsExactly(1);
+        assertThat(mayFail).containsExactly(false);
+        assertThat(run.get(3).isLost(System.nanoTime())).isTrue();
+        assertThat(acks.drained()).isDone();
+    }
+
+    @Test
+    void aRepeatedAckIsNotOvertakenByLaterAcksOrAFailure() {
+        LaneAcks acks = acks(LONG);
+        List<HeldMessage> run = inWindow(4, 4);
+        ack(acks, run.get(0), 0);
+        ack(acks, run.get(1), 1);
+        List<Boolean> mayFail = new CopyOnWriteArrayList<>();
+        acks.afterEarlierAcks(run.get(2), mayFail::add);
+        CompletableFuture<List<Boolean>> whenDrained = acks.drained().thenApply(done -> List.copyOf(mayFail));
+        responses.get(0).completeExceptionally(new IOException("no leader"));
+        Await.until("sent again", () -> requestSizes.equals(List.of(1, 2)));
+        assertThat(mayFail).isEmpty();
+        responses.get(1).complete(List.of(0));
+        assertThat(whenDrained.join()).containsExactly(true);
+    }
+
+    @Test
+    void acksThatNeedSeveralRequestsAreSentInSequence() {
+        LaneAcks acks = acks(LONG);
+        for (int i = 0; i < LeaseCalls.MAX_RUNS + 2; i++) {
+            ack(acks, expected(acks), i);
+        }
+        responses.get(0).complete(List.of(0));
+        assertThat(requestSizes).containsExactly(1, LeaseCalls.MAX_RUNS);
+        responses.get(1).complete(List.of(0));
+        assertThat(requestSizes).containsExactly(1, LeaseCalls.MAX_RUNS, 1);
     }
 
     @Test

@@ -25,10 +25,18 @@ public final class FakeGroup {
     private final TreeMap<Long, Message> outstanding = new TreeMap<>();
     private long cursor;
     private long lastLease;
+    private boolean oneLeasePerReceive;
     long committed = -1;
 
     FakeGroup(long from) {
         cursor = from;
+    }
+
+    /** A group whose messages share a lease id if they are received together, and keep it when it is renewed. */
+    public static FakeGroup withOneLeasePerReceive() {
+        FakeGroup group = new FakeGroup(0);
+        group.oneLeasePerReceive = true;
+        return group;
     }
 
     static long nowMs() {
@@ -42,6 +50,9 @@ public final class FakeGroup {
 
     synchronized List<Lease> lease(int max, int invisibleMs, long end) {
         List<Lease> leases = new ArrayList<>();
+        if (oneLeasePerReceive) {
+            lastLease++;
+        }
         long now = nowMs();
         outstanding.forEach((offset, message) -> {
             if (leases.size() < max && message.visibleAtMs <= now) {
@@ -60,7 +71,7 @@ public final class FakeGroup {
     }
 
     private Lease grant(long offset, Message message, int invisibleMs) {
-        message.leaseId = ++lastLease;
+        message.leaseId = oneLeasePerReceive ? lastLease : ++lastLease;
         message.visibleAtMs = nowMs() + Math.max(invisibleMs, SHORTEST_LEASE_MS);
         return Lease.newBuilder()
                 .setFirstOffset(offset)
@@ -92,7 +103,7 @@ public final class FakeGroup {
             }
             boolean renewed = !failed && invisibleMs > 0;
             message.visibleAtMs = nowMs() + (renewed ? Math.max(invisibleMs, SHORTEST_LEASE_MS) : invisibleMs);
-            leaseId = ++lastLease;
+            leaseId = oneLeasePerReceive ? message.leaseId : ++lastLease;
             message.leaseId = leaseId;
             if (!failed && invisibleMs == 0) {
                 message.attempt--;
