@@ -61,13 +61,15 @@ public interface Claims {
      *
      * <p>The listener can still run twice for one key in three cases: the consumer dies or cannot reach the cluster
      * between the listener's return and the commit of its success; the consumer pauses for longer than the lease and
-     * then continues (see {@link FencedListener}); or the key arrives again after its record has expired.
+     * then continues (see {@link FencedListener}); or the key arrives again after its record has expired. A crash
+     * repeats at most one message per listener thread, plus {@link IdempotentOptions#maxPendingSuccesses()}.
      *
      * <p>Keys are claimed in the message's topic, so the same key in two topics is two claims. A dead letter's key is
      * claimed in its original topic.
      *
-     * <p>Pass the result to a push consumer directly, without wrapping it: the consumer then claims keys in batches
-     * shortly before their listeners start, which is much faster.
+     * <p>Pass the result to a push consumer of a shared group directly, without wrapping it: the consumer then claims
+     * keys in batches shortly before their listeners start, which is faster. It does not if it has interceptors, for
+     * ordered messages, if {@code waiting} is below 1 s, or if the message's lease would not outlast the claim's by 2 s.
      *
      * @return a listener that is as thread-safe as {@code listener}
      */

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  *     to 1 min; default 1 s. After that it is retried later
  * @param maxProcessing how long a claim is renewed while the listener runs, 1 s to 7 days; default 15 min. After that
  *     the same key may be processed again, so set it to at least {@link PushConsumerOptions#maxProcessing()}
+ * @param maxPendingSuccesses how many successes a push consumer may commit in the background while its threads go on,
+ *     0 to 65,536; default 0. A crash repeats at most this many messages plus one per listener thread. A few thousand
+ *     make a quick listener much faster. Successes are pipelined only where claims are batched: see
+ *     {@link Claims#idempotent}
  */
 public record IdempotentOptions(
         String group,
@@ -26,7 +30,8 @@ public record IdempotentOptions(
         Duration lease,
         Duration kept,
         Duration waiting,
-        Duration maxProcessing) {
+        Duration maxProcessing,
+        int maxPendingSuccesses) {
     public IdempotentOptions {
         Checks.name(group, "group");
         Objects.requireNonNull(key, "key");
@@ -34,6 +39,12 @@ public record IdempotentOptions(
         Checks.between(kept, Duration.ofSeconds(1), Duration.ofDays(7), "kept");
         Checks.between(waiting, Duration.ZERO, Duration.ofMinutes(1), "waiting");
         Checks.between(maxProcessing, Duration.ofSeconds(1), Duration.ofDays(7), "maxProcessing");
+        Checks.between(maxPendingSuccesses, 0, 65_536, "maxPendingSuccesses");
+    }
+
+    /** Creates options with which each listener thread waits until its success is committed. */
+    public IdempotentOptions(String group, Function<MessageView, @Nullable String> key, Duration lease, Duration kept, Duration waiting, Duration maxProcessing) {
+        this(group, key, lease, kept, waiting, maxProcessing, 0);
     }
 
     /** Returns options that recognize only redeliveries of the same stored message. */
@@ -70,22 +81,26 @@ public record IdempotentOptions(
     }
 
     public IdempotentOptions withKey(Function<MessageView, @Nullable String> value) {
-        return new IdempotentOptions(group, value, lease, kept, waiting, maxProcessing);
+        return new IdempotentOptions(group, value, lease, kept, waiting, maxProcessing, maxPendingSuccesses);
     }
 
     public IdempotentOptions withLease(Duration value) {
-        return new IdempotentOptions(group, key, value, kept, waiting, maxProcessing);
+        return new IdempotentOptions(group, key, value, kept, waiting, maxProcessing, maxPendingSuccesses);
     }
 
     public IdempotentOptions withKept(Duration value) {
-        return new IdempotentOptions(group, key, lease, value, waiting, maxProcessing);
+        return new IdempotentOptions(group, key, lease, value, waiting, maxProcessing, maxPendingSuccesses);
     }
 
     public IdempotentOptions withWaiting(Duration value) {
-        return new IdempotentOptions(group, key, lease, kept, value, maxProcessing);
+        return new IdempotentOptions(group, key, lease, kept, value, maxProcessing, maxPendingSuccesses);
     }
 
     public IdempotentOptions withMaxProcessing(Duration value) {
-        return new IdempotentOptions(group, key, lease, kept, waiting, value);
+        return new IdempotentOptions(group, key, lease, kept, waiting, value, maxPendingSuccesses);
+    }
+
+    public IdempotentOptions withMaxPendingSuccesses(int value) {
+        return new IdempotentOptions(group, key, lease, kept, waiting, maxProcessing, value);
     }
 }

@@ -23,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an idempotent listener for one push consumer so that its threads rarely wait for a commit. The keys of queued messages are
- * claimed ahead in batches, and a success is reported in the background, before the message is acknowledged.
+ * Runs an idempotent listener for one push consumer. The keys of queued messages are claimed ahead in batches. A success is
+ * reported before the message is acknowledged, and in the background as far as {@link PendingSuccesses} allows.
  *
  * <p>A claim whose listener has not started should cost no message an attempt. It is therefore released after {@link #MAX_HOLD},
  * half of what other deliveries of the key wait by default, and taken only if it expires before its message's lease, in case this consumer dies. Thread-safe.
@@ -42,6 +42,7 @@ public final class ClaimPipeline {
     private final IdempotentOptions options;
     private final ClaimBatches batches;
     private final ClientThreads threads;
+    private final PendingSuccesses successes;
     private final ClaimWindow window = new ClaimWindow(System.nanoTime());
     /** In the order in which threads will start them; bounded by the consumer's prefetch. */
     private final Queue<Ticket> queued = new ArrayDeque<>();
@@ -53,6 +54,7 @@ public final class ClaimPipeline {
         this.options = options;
         this.batches = batches;
         this.threads = threads;
+        this.successes = new PendingSuccesses(options.maxPendingSuccesses());
     }
 
     /** Null unless the listener is an idempotent one whose deliveries wait long enough for a key that is claimed ahead. */
@@ -289,6 +291,7 @@ public final class ClaimPipeline {
                     batches.settle(claim, granted.token(), ClaimAction.CLAIM_SUCCEED, options.kept()),
                     done -> {},
                     failure -> listener.unreported(granted, true, failure.summary()));
+            successes.add(pending);
         }
     }
 }

@@ -137,6 +137,7 @@ final class IdempotentListener implements MessageListener {
 
     /** What was done is done: if the cluster cannot be told, the message is acknowledged all the same. */
     private void settle(ClaimResult claim, boolean done) {
+        boolean interrupted = Thread.interrupted(); // a flag that the listener left set must not skip the wait
         try {
             if (done) {
                 claims.succeed(claim.key(), claim.token(), options.kept());
@@ -145,6 +146,10 @@ final class IdempotentListener implements MessageListener {
             }
         } catch (RaftMqException e) {
             unreported(claim, done, e.toString());
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

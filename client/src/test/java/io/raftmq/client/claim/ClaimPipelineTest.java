@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 /** The requests that a push consumer with an idempotent listener sends. The fake broker grants every claim. */
 @Timeout(60)
 class ClaimPipelineTest {
-    private static final IdempotentOptions BY_KEY = IdempotentOptions.byKey("g");
+    private static final IdempotentOptions BY_KEY = IdempotentOptions.byKey("g").withMaxPendingSuccesses(4_096);
 
     private final FakeCluster cluster = new FakeCluster(1);
     private final RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());

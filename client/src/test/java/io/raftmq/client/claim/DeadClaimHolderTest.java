@@ -143,7 +143,7 @@ class DeadClaimHolderTest {
                 .retryDelays(List.of(Duration.ofHours(1)))
                 .build();
         PushConsumer consumer =
-                client.pushConsumer(options, client.claims().idempotent(IdempotentOptions.byKey("g"), listener));
+                client.pushConsumer(options, client.claims().idempotent(IdempotentOptions.byKey("g").withMaxPendingSuccesses(MESSAGES), listener));
         consumer.start();
         return consumer;
     }

@@ -49,6 +49,18 @@ class IdempotentListenerTest {
         assertThat(claims.succeeded).containsExactly(new ClaimKey("orders", "help-desk", "order-17"));
     }
 
+    @Test
+    void aSuccessIsAwaitedThoughTheListenerLeftItsThreadInterrupted() {
+        FencedListener interrupting = (message, token) -> {
+            Thread.currentThread().interrupt();
+            return ConsumeResult.SUCCESS;
+        };
+        new IdempotentListener(claims, claim -> () -> {}, null, IdempotentOptions.byKey("g"), interrupting)
+                .onMessage(message("orders"));
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(claims.succeeded).hasSize(1);
+    }
+
     private MessageListener listener(ConsumeResult result) {
         FencedListener counting = (message, token) -> {
             calls++;
@@ -96,7 +108,9 @@ class IdempotentListenerTest {
 
         @Override
         public void succeed(ClaimKey key, long token, Duration kept) {
-            succeeded.add(key);
+            if (!Thread.currentThread().isInterrupted()) {
+                succeeded.add(key);
+            }
         }
 
         @Override
