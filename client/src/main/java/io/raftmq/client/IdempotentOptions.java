@@ -43,7 +43,13 @@ public record IdempotentOptions(
     }
 
     /** Creates options with which each listener thread waits until its success is committed. */
-    public IdempotentOptions(String group, Function<MessageView, @Nullable String> key, Duration lease, Duration kept, Duration waiting, Duration maxProcessing) {
+    public IdempotentOptions(
+            String group,
+            Function<MessageView, @Nullable String> key,
+            Duration lease,
+            Duration kept,
+            Duration waiting,
+            Duration maxProcessing) {
         this(group, key, lease, kept, waiting, maxProcessing, 0);
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A message goes to its explicit partition, else to the one that the {@link PartitionSelector} chooses, else to the
  * one given by the hash of its message group, partition key or dedupe key. Other messages rotate over the partitions in
- * whole batches.
+ * whole batches, or by the clock with {@link ProducerOptions#partitionTimeSlice()}.
  *
  * <p>Batching is automatic and needs no linger time: a message is sent at once while its partition has few requests in
  * flight, and joins a batch otherwise. When the buffer is full, sends block or fail according to

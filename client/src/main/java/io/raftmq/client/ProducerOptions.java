@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * @param bornHost the host that messages report as their origin, at most 255 bytes, or empty for none; default an
  *     address of this machine
  * @param interceptors the interceptors, called in this order around every send; default none
+ * @param partitionTimeSlice if not zero, the clock chooses the partition of messages that are not bound to one, and
+ *     moves on after this time, 10 ms to 1 min; default zero. Many small producers with the same value, such as 200 ms,
+ *     then share the brokers' commits, but each partition gets its messages in bursts. It delays no send, and cannot
+ *     be combined with {@code partitionSelector}
  */
 public record ProducerOptions(
         String producerGroup,
@@ -50,7 +54,8 @@ public record ProducerOptions(
         @Nullable PartitionSelector partitionSelector,
         boolean retryOtherPartition,
         String bornHost,
-        List<ProducerInterceptor> interceptors) {
+        List<ProducerInterceptor> interceptors,
+        Duration partitionTimeSlice) {
 
     public ProducerOptions {
         interceptors = List.copyOf(interceptors);
@@ -64,6 +69,48 @@ public record ProducerOptions(
         Checks.require(bufferBytes >= maxMessageBytes, "bufferBytes must be at least maxMessageBytes");
         Checks.between(maxInFlight, 1, 5, "maxInFlight");
         Checks.utf8AtMost(bornHost, 255, "bornHost");
+        if (!Checks.notNull(partitionTimeSlice, "partitionTimeSlice").isZero()) {
+            Checks.between(partitionTimeSlice, Duration.ofMillis(10), Duration.ofMinutes(1), "partitionTimeSlice");
+            Checks.require(partitionSelector == null, "partitionTimeSlice cannot be combined with partitionSelector");
+        }
+    }
+
+    /** Creates options without a time slice. */
+    public ProducerOptions(
+            String producerGroup,
+            boolean idempotent,
+            Duration deliveryTimeout,
+            Duration maxBlock,
+            long bufferBytes,
+            int bufferMessages,
+            boolean failWhenFull,
+            int maxBatchBytes,
+            int maxMessageBytes,
+            int maxInFlight,
+            Compression compression,
+            boolean autoCreateTopics,
+            @Nullable PartitionSelector partitionSelector,
+            boolean retryOtherPartition,
+            String bornHost,
+            List<ProducerInterceptor> interceptors) {
+        this(
+                producerGroup,
+                idempotent,
+                deliveryTimeout,
+                maxBlock,
+                bufferBytes,
+                bufferMessages,
+                failWhenFull,
+                maxBatchBytes,
+                maxMessageBytes,
+                maxInFlight,
+                compression,
+                autoCreateTopics,
+                partitionSelector,
+                retryOtherPartition,
+                bornHost,
+                interceptors,
+                Duration.ZERO);
     }
 
     private static final ProducerOptions DEFAULTS = builder().build();
@@ -91,6 +138,7 @@ public record ProducerOptions(
         private Compression compression = Compression.NONE;
         private boolean autoCreateTopics = true;
         private @Nullable PartitionSelector partitionSelector;
+        private Duration partitionTimeSlice = Duration.ZERO;
         private boolean retryOtherPartition = true;
         private @Nullable String bornHost;
         private final List<ProducerInterceptor> interceptors = new ArrayList<>();
@@ -162,6 +210,11 @@ public record ProducerOptions(
             return this;
         }
 
+        public Builder partitionTimeSlice(Duration value) {
+            partitionTimeSlice = value;
+            return this;
+        }
+
         public Builder retryOtherPartition(boolean value) {
             retryOtherPartition = value;
             return this;
@@ -200,7 +253,8 @@ public record ProducerOptions(
                     partitionSelector,
                     retryOtherPartition,
                     bornHost == null ? BornHost.OF_THIS_MACHINE : bornHost,
-                    interceptors);
+                    interceptors,
+                    partitionTimeSlice);
         }
     }
 }

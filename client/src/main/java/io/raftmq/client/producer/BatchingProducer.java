@@ -314,7 +314,7 @@ public final class BatchingProducer implements Producer {
         return new TopicSenders(
                 topic,
                 routes,
-                options.partitionSelector(),
+                options,
                 (partition, relocation) -> new PartitionSender(
                         new PartitionLink(routes, connections, terms, topic, partition, options.autoCreateTopics()),
                         options,

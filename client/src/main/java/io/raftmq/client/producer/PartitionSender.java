@@ -45,6 +45,7 @@ final class PartitionSender {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionSender.class);
     private static final int EAGER = 2;
+    private static final Duration STALLED_AFTER = Duration.ofSeconds(1);
 
     private final PartitionLink link;
     private final ProducerOptions options;
@@ -128,6 +129,17 @@ final class PartitionSender {
 
     synchronized boolean gathersUnbound() {
         return queue.gathersUnbound();
+    }
+
+    /** Whether a new message would queue behind a batch that has failed or has waited for long. */
+    synchronized boolean isStalled() {
+        Batch oldest = queue.unresolved().peek();
+        return oldest != null
+                && (retries.isFailing()
+                        || options.deliveryTimeout()
+                                        .minusNanos(oldest.nanosLeft(System.nanoTime()))
+                                        .compareTo(STALLED_AFTER)
+                                > 0);
     }
 
     private void pumpOrLater() {

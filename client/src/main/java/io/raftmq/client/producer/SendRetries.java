@@ -56,6 +56,10 @@ final class SendRetries {
         return link.paced(pause);
     }
 
+    boolean isFailing() {
+        return failing;
+    }
+
     boolean isLongLeaderless(long nowNanos) {
         return failing && nowNanos - failingSinceNanos > LEADERLESS_BEFORE_MOVING.toNanos() && link.target() == null;
     }

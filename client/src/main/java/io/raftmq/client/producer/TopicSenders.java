@@ -1,9 +1,11 @@
 package io.raftmq.client.producer;
 
 import io.raftmq.client.Message;
+import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.routing.Routes;
 import io.raftmq.client.routing.TopicRoute;
 import io.raftmq.client.wire.MessageRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -23,6 +25,7 @@ final class TopicSenders {
     private final String topic;
     private final Routes routes;
     private final PartitionChoice choice;
+    private final @Nullable TimeSlices slices;
     private final BiFunction<Integer, PartitionSender.Relocation, PartitionSender> maker;
     private final ConcurrentHashMap<Integer, PartitionSender> senders = new ConcurrentHashMap<>();
     private volatile Spread spread = new Spread(-1, 0, 0);
@@ -30,13 +33,17 @@ final class TopicSenders {
     TopicSenders(
             String topic,
             Routes routes,
-            io.raftmq.client.@Nullable PartitionSelector selector,
+            ProducerOptions options,
             BiFunction<Integer, PartitionSender.Relocation, PartitionSender> maker) {
         this.topic = topic;
         this.routes = routes;
         this.maker = maker;
         this.choice = new PartitionChoice(
-                selector, this::hasLeader, ThreadLocalRandom.current().nextInt(1 << 16));
+                options.partitionSelector(),
+                this::hasLeader,
+                ThreadLocalRandom.current().nextInt(1 << 16));
+        Duration slice = options.partitionTimeSlice();
+        this.slices = slice.isZero() ? null : new TimeSlices(topic, slice, this::isAvailable);
     }
 
     /** How many there are, or 0 if the topic has no route yet. The number only grows, unless the topic is made anew. */
@@ -76,11 +83,19 @@ final class TopicSenders {
         return route != null && route.leader(partition) != TopicRoute.NO_LEADER;
     }
 
+    private boolean isAvailable(int partition) {
+        PartitionSender sender = senders.get(partition);
+        return hasLeader(partition) && (sender == null || !sender.isStalled());
+    }
+
     /** Chooses a partition and gives the message to its sender. */
     void append(Message message, MessageRecord encoded, int size, PendingSend send) {
         Spread over = spread(routes.peek(topic));
         if (choice.isBound(message)) {
             sender(choice.choose(message, over.partitions(), over.ordered())).append(encoded, size, send, true);
+        } else if (slices != null) {
+            sender(slices.partitionAt(System.currentTimeMillis(), over.partitions()))
+                    .append(encoded, size, send, false);
         } else {
             appendInTurn(encoded, size, send, over.partitions());
         }

@@ -54,7 +54,8 @@ public final class TopicReplier implements Replier {
                 given.partitionSelector(),
                 given.retryOtherPartition(),
                 given.bornHost(),
-                given.interceptors());
+                given.interceptors(),
+                given.partitionTimeSlice());
     }
 
     @Override

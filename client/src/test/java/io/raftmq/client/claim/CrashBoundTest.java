@@ -69,9 +69,10 @@ class CrashBoundTest {
     private int processedWithoutACommit(IdempotentOptions claims, Runnable work) {
         sendOneKeyPerPartition();
         cluster.broker(1)
-                .script(frame -> frame.api() == ApiKey.CLAIM_BATCH && hasSuccess(frame.header(ClaimBatchRequest.parser()))
-                        ? new Fault.Hold(commit)
-                        : null);
+                .script(frame ->
+                        frame.api() == ApiKey.CLAIM_BATCH && hasSuccess(frame.header(ClaimBatchRequest.parser()))
+                                ? new Fault.Hold(commit)
+                                : null);
         PushConsumerOptions options = PushConsumerOptions.builder("g")
                 .subscribe("t")
                 .threads(THREADS)
@@ -86,7 +87,11 @@ class CrashBoundTest {
         Await.until(
                 "the consumer can go no further",
                 () -> calls.size() == MESSAGES
-                        || calls.stream().distinct().filter(CrashBoundTest::awaitsCommit).count() == THREADS);
+                        || calls.stream()
+                                        .distinct()
+                                        .filter(CrashBoundTest::awaitsCommit)
+                                        .count()
+                                == THREADS);
         int processed = calls.size();
         commit.complete(null);
         Await.until("all are acknowledged", () -> consumer.stats().acked() == MESSAGES);
@@ -98,7 +103,11 @@ class CrashBoundTest {
         cluster.createTopic("t", MESSAGES);
         try (Producer producer = client.producer()) {
             IntStream.range(0, MESSAGES)
-                    .forEach(home -> producer.send(Message.builder("t").partition(0).key(keyIn(home)).body("m").build()));
+                    .forEach(home -> producer.send(Message.builder("t")
+                            .partition(0)
+                            .key(keyIn(home))
+                            .body("m")
+                            .build()));
         }
     }
 

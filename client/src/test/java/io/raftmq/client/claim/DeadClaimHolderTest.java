@@ -142,8 +142,9 @@ class DeadClaimHolderTest {
                 .startFrom(StartFrom.earliest())
                 .retryDelays(List.of(Duration.ofHours(1)))
                 .build();
-        PushConsumer consumer =
-                client.pushConsumer(options, client.claims().idempotent(IdempotentOptions.byKey("g").withMaxPendingSuccesses(MESSAGES), listener));
+        PushConsumer consumer = client.pushConsumer(
+                options,
+                client.claims().idempotent(IdempotentOptions.byKey("g").withMaxPendingSuccesses(MESSAGES), listener));
         consumer.start();
         return consumer;
     }
