@@ -86,6 +86,14 @@ class ClusterScriptTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"kill", "pause", "resume"})
+    void goesOnAfterANodeThatIsDown(String verb) throws Exception {
+        Script run = cluster(verb, "1", "3");
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.output()).contains("node 1 is not running", "node 3 is not running");
+    }
+
     @Test
     void wipesNoDirectoryThatIsNotAClusters() throws Exception {
         Path precious = Files.writeString(directory.resolve("precious"), "data");
