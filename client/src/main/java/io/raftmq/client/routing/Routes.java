@@ -1,5 +1,6 @@
 package io.raftmq.client.routing;
 
+import java.util.Set;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.net.Completion;
@@ -40,6 +41,9 @@ public final class Routes {
     /** A response costs its node time for each partition, so refreshes are this far apart for each full hundred. */
     private static final long REFRESH_APART_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
+    /** A refresh of at most a tenth of the partitions may be ten times as frequent. */
+    private static final int SMALL_PART = 10;
+
     private final Connections connections;
     private final Nodes nodes;
     private final long maxAgeNanos;
@@ -50,6 +54,11 @@ public final class Routes {
     private final RetryPace retries = new RetryPace(System.nanoTime());
     private @Nullable CompletableFuture<?> refresh;
     private long refreshApartNanos;
+    /** Topics with a request that has found no leader since the last refresh. */
+    private final Set<String> awaited = ConcurrentHashMap.newKeySet();
+
+    private @Nullable CompletableFuture<?> awaitedRefresh;
+    private long awaitedRefreshNanos;
     /** When each watched topic was last asked for. */
     private final Map<String, Long> watchedNanos = new HashMap<>();
     /** Every known node is down or belongs to another cluster, and at least one does. */
@@ -134,7 +143,11 @@ public final class Routes {
     /** Where the leader listens, or null if there is none that is known. */
     public @Nullable Endpoint leader(TopicRoute route, int partition) {
         int nodeId = route.leader(partition);
-        return nodeId == TopicRoute.NO_LEADER ? null : nodes.endpoint(nodeId);
+        if (nodeId == TopicRoute.NO_LEADER) {
+            awaited.add(route.name());
+            return null;
+        }
+        return nodes.endpoint(nodeId);
     }
 
     /**
@@ -187,14 +200,34 @@ public final class Routes {
     /** Asks for all routes in use again, unless that is in flight or, with many partitions, has just been done. */
     public synchronized void refresh() {
         if (!mayRefresh()) {
+            refreshAwaited();
             return;
         }
-        refreshApartNanos = topics.values().stream()
-                        .mapToLong(route -> route.partitions().size())
-                        .sum()
-                / 100
-                * REFRESH_APART_NANOS;
+        awaited.clear();
+        refreshApartNanos = apartNanos(topics.keySet());
         refresh = refresh(List.copyOf(topics.keySet())).thenRun(() -> refreshedNanos = refreshClock.getAsLong());
+    }
+
+    /** Topics that are a small part of all routes do not wait for the next full refresh. */
+    private void refreshAwaited() {
+        long now = refreshClock.getAsLong();
+        long apart = refreshApartNanos / SMALL_PART;
+        if (apart < REFRESH_APART_NANOS || (awaitedRefresh != null && (!awaitedRefresh.isDone() || now - awaitedRefreshNanos < apart))) {
+            return;
+        }
+        List<String> names = new ArrayList<>(awaited);
+        awaited.clear();
+        awaitedRefreshNanos = now;
+        awaitedRefresh = refresh(apartNanos(names) <= apart ? names : List.of());
+    }
+
+    private long apartNanos(Collection<String> names) {
+        long partitions = 0;
+        for (String name : names) {
+            TopicRoute route = topics.get(name);
+            partitions += route == null ? 0 : route.partitions().size();
+        }
+        return partitions / 100 * REFRESH_APART_NANOS;
     }
 
     private synchronized boolean mayRefresh() {
@@ -313,6 +346,7 @@ public final class Routes {
         } else {
             // Who does not serve may be cut off from those who know better.
             nodes.skip(asked);
+            awaited.add(topic);
             refresh();
         }
         return false;

@@ -1,5 +1,7 @@
 package io.raftmq.client.routing;
 
+import java.util.List;
+import io.raftmq.client.wire.proto.MetadataRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
@@ -21,13 +23,15 @@ import org.junit.jupiter.api.Test;
 /** The cluster answers at once, and time moves only when a test says so. */
 class RefreshPaceTest {
     private final TopicInfo.Builder topic = TopicInfo.newBuilder().setName("t").setUid(1);
+    private final TopicInfo.Builder small = TopicInfo.newBuilder().setName("small").setUid(2);
     private final Transport cluster = new Transport() {
         @Override
         @SuppressWarnings("unchecked") // routes ask only for metadata
         public <Q extends Message, T extends Message> CompletableFuture<Reply<T>> send(
                 ApiKey<Q, T> api, Q header, ByteBuffer payload, Duration timeout) {
             requests++;
-            T response = (T) MetadataResponse.newBuilder().addTopics(topic).build();
+ asked = ((MetadataRequest) header).getTopicsList();
+            T response = (T) MetadataResponse.newBuilder().addTopics(topic).addTopics(small).build();
             return CompletableFuture.completedFuture(new Reply<>(response, ByteBuffer.allocate(0)));
         }
     };
@@ -36,6 +40,7 @@ class RefreshPaceTest {
     private final Connections connections = new Connections(options, ClientTls.of(options), threads, cluster);
     private long nowNanos;
     private int requests;
+    private List<String> asked = List.of();
     private final Routes routes = new Routes(connections, options, () -> nowNanos);
 
     @AfterEach
@@ -58,6 +63,21 @@ class RefreshPaceTest {
     void fewerThanAHundredAreRefreshedWithoutDelay() {
         lookUp(99);
         assertThat(requestsOfTenRefreshes()).isEqualTo(10);
+    }
+
+    @Test
+    void aSmallTopicWithoutALeaderDoesNotWaitForTheRefreshOfALargeOne() {
+        lookUp(10_000);
+        small.addPartitionsBuilder().setLeader(TopicRoute.NO_LEADER);
+        TopicRoute route = routes.lookUp("small", false).join();
+        routes.refresh();
+        routes.leader(route, 0);
+        assertThat(requestsOfTenRefreshes()).isEqualTo(1);
+        assertThat(asked).containsExactly("small");
+        routes.leader(route, 0);
+        assertThat(requestsOfTenRefreshes()).isZero();
+        nowNanos = Duration.ofMillis(40).toNanos();
+        assertThat(requestsOfTenRefreshes()).isEqualTo(1);
     }
 
     private void lookUp(int partitions) {
