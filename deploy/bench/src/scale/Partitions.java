@@ -31,11 +31,11 @@ final class Partitions implements AutoCloseable {
     private final List<TopicPartition> all = new ArrayList<>();
     private int written;
 
-    Partitions(String bootstrap, int count, int topicCount, Duration timeout) {
+    Partitions(String bootstrap, String prefix, int count, int topicCount, Duration timeout) {
         client = RaftMqClient.connect(bootstrap);
         producer = client.producer(ProducerOptions.builder().deliveryTimeout(timeout).maxBlock(timeout).build());
         for (int i = 0; i < count; i++) {
-            String topic = "scale-" + i % topicCount;
+            String topic = prefix + "-" + i % topicCount;
             all.add(new TopicPartition(topic, topics.merge(topic, 1, Integer::sum) - 1));
         }
     }

@@ -11,16 +11,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import nodes.Nodes;
 
 /** All phases for one partition count, on a new cluster. */
 final class Run {
+    static final int BUSY = 100;
+
+    private static final long WARM_UP_MILLIS = 10_000;
     private static final Predicate<Partition> NONE = partition -> false;
 
     private final Nodes nodes;
     private final int count;
     private final Duration timeout;
     private final Partitions partitions;
+    private final Partitions busy;
     /** A description costs its node time for each partition. */
     private final long pollMillis;
 
@@ -28,8 +33,15 @@ final class Run {
     private long needlessElections;
 
     /** @param needlessElections partitions that changed their term in a phase that gave them no reason to */
-    record Result(
-            int count, double idleCores, double failoverSeconds, double restartSeconds, long needlessElections, boolean trimmed) {}
+    record Result(int count, double idleCores, Failures failures, long needlessElections, boolean trimmed) {}
+
+    record Failures(Failover killed, double restartSeconds, Failover frozen) {}
+
+    /**
+     * @param busySeconds the longest that the busy partitions took for one write to each
+     * @param allSeconds until all partitions had a leader, and had then acknowledged a write
+     */
+    record Failover(double busySeconds, double allSeconds) {}
 
     private interface Work {
         void run() throws Exception;
@@ -40,19 +52,24 @@ final class Run {
         this.count = count;
         this.timeout = timeout;
         this.pollMillis = Math.max(100, count / 10);
-        this.partitions = new Partitions(nodes.bootstrap(), count, topics, timeout);
+        this.partitions = new Partitions(nodes.bootstrap(), "scale", count, topics, timeout);
+        this.busy = new Partitions(nodes.bootstrap(), "busy", BUSY, 1, timeout);
+    }
+
+    /** Only the failures, for a cluster that has nothing but the busy partitions. */
+    Failures measureFailures() throws Exception {
+        create();
+        Failures failures = killAndFreeze(partitions.metadataLeader());
+        busy.close();
+        partitions.close();
+        return failures;
     }
 
     Result measure(int idleSeconds) throws Exception {
         int victim = partitions.metadataLeader();
         int observed = victim % nodes.ids().size() + 1;
         Nodes.Footprint empty = nodes.footprint(observed);
-        print("%-48s %8s %10s %9s", "phase", "seconds", "elections", "needless");
-        phase("create, until all have a leader", NONE, () -> {
-            partitions.create();
-            await(pollMillis, () -> partitions.describe().stream().allMatch(each -> each.leader() > 0));
-        });
-        phase("balance the leaders", NONE, this::awaitPreferredLeaders);
+        create();
         phase("write to each", NONE, partitions::write);
         phase("read each", NONE, partitions::read);
 
@@ -65,16 +82,7 @@ final class Run {
         });
         print("  all nodes together used %.3f cores", idleCpu[0] / idleSeconds);
 
-        double failover = phase("kill node " + victim + ", until each acknowledges a write", each -> each.leader() == victim, () -> {
-            nodes.cluster("kill", "" + victim);
-            partitions.write();
-        });
-        double restart = phase("restart it, until it is ready", NONE, () -> nodes.cluster("restart", "" + victim));
-        phase("balance the leaders", NONE, this::awaitPreferredLeaders);
-        phase("freeze node " + victim + ", until each acknowledges a write", each -> each.leader() == victim, () -> {
-            nodes.cluster("pause", "" + victim);
-            partitions.write();
-        });
+        Failures failures = killAndFreeze(victim);
         phase("resume it, and write to each twice", NONE, () -> {
             nodes.cluster("resume", "" + victim);
             // Its leaderships return only after five minutes, because they came back once already.
@@ -86,8 +94,50 @@ final class Run {
         boolean trimmed = trim();
 
         footprint(empty, nodes.footprint(observed));
+        busy.close();
         partitions.close();
-        return new Result(count, idleCpu[0] / idleSeconds, failover, restart, needlessElections, trimmed);
+        return new Result(count, idleCpu[0] / idleSeconds, failures, needlessElections, trimmed);
+    }
+
+    private void create() throws Exception {
+        print("%-48s %8s %10s %9s", "phase", "seconds", "elections", "needless");
+        phase("create, until all have a leader", NONE, () -> {
+            partitions.create();
+            busy.create();
+            await(pollMillis, () -> describe().stream().allMatch(each -> each.leader() > 0));
+        });
+        phase("balance the leaders", NONE, this::awaitPreferredLeaders);
+    }
+
+    /** Leaves the node frozen. */
+    private Failures killAndFreeze(int victim) throws Exception {
+        Failover killed = failover("kill", "kill", victim);
+        double restart = phase("restart it, until it is ready", NONE, () -> nodes.cluster("restart", "" + victim));
+        phase("balance the leaders", NONE, this::awaitPreferredLeaders);
+        return new Failures(killed, restart, failover("freeze", "pause", victim));
+    }
+
+    private Failover failover(String name, String verb, int victim) throws Exception {
+        long led = busy.describe().stream().filter(each -> each.leader() == victim).count();
+        double[] longest = new double[2];
+        double leaders;
+        try (Traffic traffic = new Traffic(busy)) {
+            Thread.sleep(WARM_UP_MILLIS);
+            traffic.takeLongest();
+            leaders = phase(name + " node " + victim + ", until all have a leader", each -> each.leader() == victim, () -> {
+                nodes.cluster(verb, "" + victim);
+                longest[0] = traffic.takeLongest();
+                await(pollMillis, () -> describe().stream().allMatch(each -> each.leader() > 0 && each.leader() != victim));
+            });
+            longest[1] = traffic.takeLongest();
+        }
+        print("  it led %d of the %d busy partitions; they stalled for %.2f s, and then for at most %.2f s", led, BUSY, longest[0], longest[1]);
+        double writes = count == 0 ? 0 : phase("then write to each", NONE, partitions::write);
+        return new Failover(Math.max(longest[0], longest[1]), leaders + writes);
+    }
+
+    private List<Partition> describe() {
+        return Stream.concat(partitions.describe().stream(), busy.describe().stream()).toList();
     }
 
     private static boolean isDisplaced(Partition partition) {
@@ -99,7 +149,7 @@ final class Run {
         long fewest = Long.MAX_VALUE;
         long progressNanos = System.nanoTime();
         while (System.nanoTime() - progressNanos < TimeUnit.SECONDS.toNanos(8)) {
-            long displaced = partitions.describe().stream().filter(Run::isDisplaced).count();
+            long displaced = describe().stream().filter(Run::isDisplaced).count();
             if (displaced == 0) {
                 return;
             }
@@ -154,7 +204,7 @@ final class Run {
     }
 
     private void row(String name, double empty, double full) {
-        print("%-26s %,14.0f %,14.0f %14.3f", name, empty, full, (full - empty) / count);
+        print("%-26s %,14.0f %,14.0f %14.3f", name, empty, full, (full - empty) / (count + BUSY));
     }
 
     private double phase(String name, Predicate<Partition> mayElect, Work work) throws Exception {
@@ -174,7 +224,7 @@ final class Run {
             work.run();
             double seconds = (System.nanoTime() - began) / 1e9;
             // Clients can find new leaders before the metadata shows them.
-            await(pollMillis, () -> partitions.describe().stream().noneMatch(mayElect));
+            await(pollMillis, () -> describe().stream().noneMatch(mayElect));
             return seconds;
         });
         new Thread(task, "phase").start();
@@ -184,7 +234,7 @@ final class Run {
         } catch (TimeoutException e) {
             throw new TimeoutException("\"" + name + "\" did not end within " + limit.toSeconds() + " s; goal MISSED");
         }
-        List<Partition> after = partitions.describe();
+        List<Partition> after = describe();
         long elections = 0;
         long needless = 0;
         for (int i = 0; i < after.size(); i++) {

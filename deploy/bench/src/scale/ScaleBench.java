@@ -16,19 +16,22 @@ public final class ScaleBench {
     public static void main(String[] args) {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroy)));
         try {
+            Duration timeout = Duration.ofSeconds(Integer.parseInt(args[6]));
+            print("%d busy partitions alone", Run.BUSY);
+            Nodes small = start(args, "alone");
+            Run.Failures alone = new Run(small, 0, 1, timeout).measureFailures();
+            small.cluster("kill", "1", "2", "3");
             List<Run.Result> results = new ArrayList<>();
             for (String count : args[3].split(",")) {
                 print(
-                        "%n%,d partitions in %s topic(s); 3 nodes and the client share %d cores",
+                        "%n%,d partitions in %s topic(s), and the busy ones; 3 nodes and the client share %d cores",
                         Integer.parseInt(count), args[4], Runtime.getRuntime().availableProcessors());
-                Nodes nodes = new Nodes(args[0], Path.of(args[1], "cluster-" + count), Integer.parseInt(args[2]), 3);
-                nodes.cluster("start");
-                Duration timeout = Duration.ofSeconds(Integer.parseInt(args[6]));
+                Nodes nodes = start(args, count);
                 results.add(new Run(nodes, Integer.parseInt(count), Integer.parseInt(args[4]), timeout)
                         .measure(Integer.parseInt(args[5])));
                 nodes.cluster("kill", "1", "2", "3");
             }
-            judge(results);
+            judge(results, alone);
         } catch (Exception e) {
             e.printStackTrace();
             System.exit(1);
@@ -36,19 +39,34 @@ public final class ScaleBench {
         System.exit(0);
     }
 
-    private static void judge(List<Run.Result> results) {
+    private static Nodes start(String[] args, String name) throws Exception {
+        Nodes nodes = new Nodes(args[0], Path.of(args[1], "cluster-" + name), Integer.parseInt(args[2]), 3);
+        nodes.cluster("start");
+        return nodes;
+    }
+
+    private static void judge(List<Run.Result> results, Run.Failures alone) {
         print("");
         for (Run.Result each : results) {
             print(
                     "Goal of no needless election with %,d partitions: %s (%,d)",
                     each.count(), verdict(each.needlessElections() == 0), each.needlessElections());
             print("Goal that retention trims all %,d partitions: %s", each.count(), verdict(each.trimmed()));
+            busy("kill", each.count(), each.failures().killed(), alone.killed());
+            busy("freeze", each.count(), each.failures().frozen(), alone.frozen());
         }
         if (results.size() > 1) {
             growth("idle CPU", results, Run.Result::idleCores);
-            growth("the failover's time", results, Run.Result::failoverSeconds);
-            growth("the restart's time", results, Run.Result::restartSeconds);
+            growth("the failover's time", results, each -> each.failures().killed().allSeconds());
+            growth("the restart's time", results, each -> each.failures().restartSeconds());
         }
+    }
+
+    private static void busy(String fault, int count, Run.Failover among, Run.Failover alone) {
+        double ratio = among.busySeconds() / alone.busySeconds();
+        print(
+                "Goal that %d busy partitions among %,d take at most 3 times their time alone after a %s: %s (%.2f s against %.2f s, %.1f times)",
+                Run.BUSY, count, fault, verdict(ratio <= 3), among.busySeconds(), alone.busySeconds(), ratio);
     }
 
     private static void growth(String what, List<Run.Result> results, ToDoubleFunction<Run.Result> figure) {
