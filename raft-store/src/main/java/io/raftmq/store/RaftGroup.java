@@ -45,6 +45,9 @@ public interface RaftGroup {
      */
     CompletableFuture<Void> catchUp();
 
+    /** Hints that a client waits for a leader. An election that is due then goes before those of idle groups. Does not block. */
+    default void leaderWanted() {}
+
     /**
      * Returns the location of an entry's payload in the CommitLog, for zero-copy transfer to a socket. The caller
      * closes the slice. Blocks, for a few seconds if the entry is corrupt and is being repaired from a peer.

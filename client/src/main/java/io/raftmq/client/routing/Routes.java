@@ -1,6 +1,5 @@
 package io.raftmq.client.routing;
 
-import java.util.Set;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.net.Completion;
@@ -19,6 +18,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -212,7 +212,8 @@ public final class Routes {
     private void refreshAwaited() {
         long now = refreshClock.getAsLong();
         long apart = refreshApartNanos / SMALL_PART;
-        if (apart < REFRESH_APART_NANOS || (awaitedRefresh != null && (!awaitedRefresh.isDone() || now - awaitedRefreshNanos < apart))) {
+        if (apart < REFRESH_APART_NANOS
+                || (awaitedRefresh != null && (!awaitedRefresh.isDone() || now - awaitedRefreshNanos < apart))) {
             return;
         }
         List<String> names = new ArrayList<>(awaited);

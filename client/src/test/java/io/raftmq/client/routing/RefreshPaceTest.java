@@ -1,7 +1,5 @@
 package io.raftmq.client.routing;
 
-import java.util.List;
-import io.raftmq.client.wire.proto.MetadataRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
@@ -12,10 +10,12 @@ import io.raftmq.client.net.Connections;
 import io.raftmq.client.net.Reply;
 import io.raftmq.client.net.Transport;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.TopicInfo;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,15 +23,19 @@ import org.junit.jupiter.api.Test;
 /** The cluster answers at once, and time moves only when a test says so. */
 class RefreshPaceTest {
     private final TopicInfo.Builder topic = TopicInfo.newBuilder().setName("t").setUid(1);
-    private final TopicInfo.Builder small = TopicInfo.newBuilder().setName("small").setUid(2);
+    private final TopicInfo.Builder small =
+            TopicInfo.newBuilder().setName("small").setUid(2);
     private final Transport cluster = new Transport() {
         @Override
         @SuppressWarnings("unchecked") // routes ask only for metadata
         public <Q extends Message, T extends Message> CompletableFuture<Reply<T>> send(
                 ApiKey<Q, T> api, Q header, ByteBuffer payload, Duration timeout) {
             requests++;
- asked = ((MetadataRequest) header).getTopicsList();
-            T response = (T) MetadataResponse.newBuilder().addTopics(topic).addTopics(small).build();
+            asked = ((MetadataRequest) header).getTopicsList();
+            T response = (T) MetadataResponse.newBuilder()
+                    .addTopics(topic)
+                    .addTopics(small)
+                    .build();
             return CompletableFuture.completedFuture(new Reply<>(response, ByteBuffer.allocate(0)));
         }
     };

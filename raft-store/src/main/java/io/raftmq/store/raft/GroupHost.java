@@ -50,6 +50,7 @@ public final class GroupHost implements AutoCloseable {
     private final DiskWatchdog diskWatchdog;
     private final StateChecks stateChecks;
     private final Map<GroupId, HostedGroup> groups = new ConcurrentHashMap<>();
+    private final ActiveGroups<HostedGroup> active = new ActiveGroups<>(HostedGroup::hasWork);
     /** Held while a group is started or erased, so that neither meets the other half done. */
     private final Set<GroupId> busy = ConcurrentHashMap.newKeySet();
 
@@ -66,7 +67,8 @@ public final class GroupHost implements AutoCloseable {
                 resources.options().self().toString(),
                 resources.options().state().flushInterval(),
                 resources.state(),
-                groups.values());
+                groups.values(),
+                active);
     }
 
     /** See {@link io.raftmq.store.raft.RaftStore#open}. */
@@ -337,7 +339,7 @@ public final class GroupHost implements AutoCloseable {
                     resources.state().group(id), mark, resources.commitLog().group(id));
             if (damage.isEmpty()) {
                 try {
-                    return new RunningGroup(resources, options, listener, mark, this::admits, onStop);
+                    return new RunningGroup(resources, options, listener, mark, this::admits, active, onStop);
                 } catch (DamagedEntryException | IllegalArgumentException e) {
                     corrupt = Corruption.caused(e);
                     damage = Optional.of(String.valueOf(e.getMessage()));

@@ -8,8 +8,13 @@ interface HostedGroup extends RaftGroup {
     /** Whether it is out of action. */
     boolean quarantined();
 
-    /** Looks after what no event triggers; called every 100 ms, or less often with thousands of groups. Cheap when idle. */
+    /** Looks after what no event triggers; called every 100 ms while it has work, or less often if thousands of groups do. */
     void tick();
+
+    /** Whether it needs ticks or a trim. */
+    default boolean hasWork() {
+        return false;
+    }
 
     /** Null while the replica does not run. */
     default @Nullable Trimmer trimmer() {

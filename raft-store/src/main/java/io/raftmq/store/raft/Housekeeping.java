@@ -15,19 +15,27 @@ import org.slf4j.LoggerFactory;
 final class Housekeeping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
     private static final long TICK_MILLIS = 100;
+    private static final long FULL_SCAN_MILLIS = 30_000;
     private static final int GROUPS_PER_TICK = 1_000;
 
     private final String node;
     private final ScheduledExecutorService clock;
 
-    Housekeeping(String node, Duration flushInterval, StateStore state, Collection<HostedGroup> groups) {
+    Housekeeping(
+            String node,
+            Duration flushInterval,
+            StateStore state,
+            Collection<HostedGroup> all,
+            ActiveGroups<HostedGroup> active) {
         this.node = node;
         this.clock = Executors.newScheduledThreadPool(3, task -> {
             Thread thread = new Thread(task, "raft-housekeeping-" + node);
             thread.setDaemon(true);
             return thread;
         });
-        every(TICK_MILLIS, scan(groups, () -> groups.forEach(HostedGroup::tick)));
+        Collection<HostedGroup> groups = active.view();
+        every(FULL_SCAN_MILLIS, () -> active.scan(all));
+        every(TICK_MILLIS, scan(groups, () -> active.visit(HostedGroup::tick)));
         every(TICK_MILLIS, scan(groups, new TrimRounds(state, groups, flushInterval)::run));
         every(flushInterval.toMillis(), state::flushIfRoom);
     }
@@ -45,7 +53,7 @@ final class Housekeeping implements AutoCloseable {
         }
     }
 
-    /** Spaces {@code work}, which visits all groups, by one tick for each thousand of them, so that its CPU time does not grow. */
+    /** Spaces {@code work}, which visits these groups, by one tick for each thousand of them, so that its CPU time does not grow. */
     private static Runnable scan(Collection<HostedGroup> groups, Runnable work) {
         AtomicInteger ticks = new AtomicInteger();
         return () -> {

@@ -71,6 +71,10 @@ final class LeadAgain {
         return true;
     }
 
+    boolean isPending() {
+        return marker != null;
+    }
+
     /** Proposes again what was refused. */
     void tick() {
         if (marker != null) {

@@ -44,6 +44,7 @@ final class ReplicaLogManager extends LogManagerImpl {
     private final LongConsumer evicting;
     private final BooleanSupplier replayWaits;
     private final BooleanSupplier trimmed;
+    private final Runnable appended;
     private final SegmentList<LogEntry> cache;
     private final Lock writeLock;
 
@@ -69,6 +70,7 @@ final class ReplicaLogManager extends LogManagerImpl {
      * @param evicting told the last index of entries that are about to be evicted: applying them will read the disk
      * @param replayWaits whether the state machine waits for a repair, and so makes no room
      * @param trimmed whether any entry has been trimmed
+     * @param appended told when entries have entered the cache
      */
     @SuppressWarnings("unchecked")
     ReplicaLogManager(
@@ -78,7 +80,8 @@ final class ReplicaLogManager extends LogManagerImpl {
             Candidacy candidacy,
             LongConsumer evicting,
             BooleanSupplier replayWaits,
-            BooleanSupplier trimmed) {
+            BooleanSupplier trimmed,
+            Runnable appended) {
         this.node = node;
         this.budget = budget;
         this.divergence = divergence;
@@ -86,6 +89,7 @@ final class ReplicaLogManager extends LogManagerImpl {
         this.evicting = evicting;
         this.replayWaits = replayWaits;
         this.trimmed = trimmed;
+        this.appended = appended;
         try {
             this.cache = (SegmentList<LogEntry>) CACHE.get(this);
             this.writeLock = (Lock) WRITE_LOCK.get(this);
@@ -158,6 +162,7 @@ final class ReplicaLogManager extends LogManagerImpl {
         }
         super.appendEntries(entries, done);
         count();
+        appended.run();
     }
 
     /** The first index at which the log has an entry of another term, or 0. A leader's own entries have no index yet. */
@@ -204,6 +209,10 @@ final class ReplicaLogManager extends LogManagerImpl {
         if (budget.isExceeded()) {
             evictWritten();
         }
+    }
+
+    boolean holdsEntries() {
+        return counted != 0;
     }
 
     /** Gives the node's budget back what a group without a quorum holds. To be called about ten times a second. */

@@ -73,6 +73,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final LeadAgain leadAgain;
     private final HungLeader hungLeader;
     private final AppendGate gate;
+    private final ActiveGroups<HostedGroup> active;
     private final Runnable onStop;
     private final AtomicBoolean quarantined = new AtomicBoolean();
     private final AtomicBoolean stopped = new AtomicBoolean();
@@ -85,7 +86,9 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
             GroupListener listener,
             SnapshotMark mark,
             AppendGate gate,
+            ActiveGroups<HostedGroup> active,
             Runnable onStop) {
+        this.active = active;
         this.gate = gate;
         this.host = host;
         this.options = options;
@@ -140,7 +143,8 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 candidacy,
                 whereabouts::evicted,
                 reads::replayWaits,
-                () -> snapshots.mark().index() > 0);
+                () -> snapshots.mark().index() > 0,
+                () -> active.wake(this));
         GroupServices services = new GroupServices(storage, votes, snapshots, logManager);
         GroupStateMachine stateMachine = new GroupStateMachine(
                 this,
@@ -266,6 +270,11 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     }
 
     @Override
+    public void leaderWanted() {
+        nodeOptions.leaderWanted();
+    }
+
+    @Override
     public LogSlice slice(long index) {
         if (index < firstIndex()) {
             throw new EntryGoneException(id() + ": entry " + index + " was trimmed, the first is " + firstIndex());
@@ -330,6 +339,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     public void trim(long firstKept) {
         if (inAction()) {
             trimmer.trim(firstKept);
+            active.wake(this);
         }
     }
 
@@ -406,6 +416,17 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     }
 
     @Override
+    public boolean hasWork() {
+        return inAction()
+                && (logManager.holdsEntries()
+                        || successors.needsSample()
+                        || waitsForRoom()
+                        || trimmer.isWanted()
+                        || leadAgain.isPending()
+                        || !membership.settled());
+    }
+
+    @Override
     public @Nullable Trimmer trimmer() {
         return inAction() ? trimmer : null;
     }
@@ -429,10 +450,15 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     public void logAdvanced(LogEntry last) {
         logManager.written(last);
         delivery.logAdvanced();
+        active.wake(this);
+        if (last.getData() != null && last.getData().limit() > 0) {
+            nodeOptions.entriesStored();
+        }
     }
 
     @Override
     public void configurationChanged() {
+        active.wake(this);
         if (life.isRunning() && history.latest().isPresent()) {
             nodeOptions.votersChanged(candidacy.candidates());
         }
@@ -441,6 +467,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     @Override
     public void leadAgain(long term) {
         leadAgain.in(term);
+        active.wake(this);
     }
 
     @Override

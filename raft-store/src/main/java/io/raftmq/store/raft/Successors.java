@@ -100,6 +100,11 @@ final class Successors {
         return !host.transport().liveness().isSuspect(peer.host(), peer.port());
     }
 
+    /** Whether the log has changed since the samples that {@link #keepsUp} goes by. */
+    boolean needsSample() {
+        return earlierIndex != log.lastIndex();
+    }
+
     void tick(boolean waitsForRoom) {
         long now = System.nanoTime();
         if (now - sampledNanos < SAMPLE_NANOS) {

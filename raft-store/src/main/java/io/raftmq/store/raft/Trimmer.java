@@ -67,6 +67,10 @@ final class Trimmer {
         return holds;
     }
 
+    boolean isWanted() {
+        return cutting || wanted.get() - 1 > snapshots.mark().index();
+    }
+
     /** Whether a trim is wanted and possible now. Cheap when none is wanted. May wait for a replicator's lock. */
     boolean isDue() {
         return !cutting && canTrimTo(holds.firstKept(wanted.get()) - 1);

@@ -1,6 +1,7 @@
 package io.raftmq.store.transport;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.store.transport.liveness.ElectionDirector;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -33,11 +34,11 @@ final class Lanes implements AutoCloseable {
 
     Lanes(int port) {
         urgent = lane(port, "urgent", 16);
-        votes = lane(port, "votes", 64);
+        votes = lane(port, "votes", 4 * ElectionDirector.WORKERS);
         entries = lane(port, "entries", 8);
         files = lane(port, "files", 4);
         snapshots = lane(port, "snapshots", 64);
-        elections = lane(port, "elections", 16);
+        elections = lane(port, "elections", ElectionDirector.WORKERS);
         common = lane(port, "common", 4);
     }
 

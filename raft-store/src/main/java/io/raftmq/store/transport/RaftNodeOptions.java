@@ -153,6 +153,27 @@ public final class RaftNodeOptions extends NodeOptions {
         goesFirst = true;
     }
 
+    /** The replica has stored entries with a payload, which makes its group busy for a while. */
+    public void entriesStored() {
+        ReplicaElections known = elections;
+        if (known != null) {
+            known.activity().use();
+        }
+    }
+
+    /** A client waits for a leader, which makes the group busy for a while. */
+    public void leaderWanted() {
+        ReplicaElections known = elections;
+        if (known != null) {
+            transport.leaderWanted(known);
+        }
+    }
+
+    boolean isBusy() {
+        ReplicaElections known = elections;
+        return known != null && known.activity().isBusy();
+    }
+
     boolean pacesRetries() {
         return !goesFirst;
     }

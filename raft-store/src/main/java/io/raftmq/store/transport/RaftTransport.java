@@ -61,6 +61,7 @@ public final class RaftTransport implements AutoCloseable {
     private final ScheduledFuture<?> housekeeping;
     private final PeerRequests peerRequests = new PeerRequests(this);
     private final Map<NodeAddress, RetryPace> retryPaces = new ConcurrentHashMap<>();
+    private final Map<NodeAddress, RetryPace> busyRetryPaces = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private RaftTransport(TransportOptions options, EventLoops eventLoops) {
@@ -174,6 +175,10 @@ public final class RaftTransport implements AutoCloseable {
         return elections.add(node, voters, firstLeader, goesFirst, showLeader);
     }
 
+    void leaderWanted(ReplicaElections replica) {
+        elections.onLeaderWanted(replica);
+    }
+
     /** What overload adds to the timeouts of elections and Raft requests now. */
     public long slackMillis() {
         return timeoutScale().slackMillis();
@@ -198,6 +203,7 @@ public final class RaftTransport implements AutoCloseable {
         for (NodeAddress peer : network.closeIdle(IDLE_NANOS)) {
             liveness.forget(peer);
             retryPaces.remove(peer);
+            busyRetryPaces.remove(peer);
         }
     }
 
@@ -214,13 +220,14 @@ public final class RaftTransport implements AutoCloseable {
      * How soon a failed request to {@code peer} is tried again, milliseconds.
      *
      * @param paced whether the retry queues behind those of other groups
+     * @param busy whether it passes those of idle groups
      */
-    long retryMillis(Endpoint peer, boolean paced) {
+    long retryMillis(Endpoint peer, boolean paced, boolean busy) {
         NodeAddress address = new NodeAddress(peer.getIp(), peer.getPort());
         long least = network.isDown(address) ? RETRY_DOWN_MILLIS : RETRY_MILLIS;
         long now = System.nanoTime();
         return paced
-                ? retryPaces
+                ? (busy ? busyRetryPaces : retryPaces)
                         .computeIfAbsent(address, first -> new RetryPace(now))
                         .reserve(least, now)
                 : least;

@@ -274,7 +274,8 @@ final class TransportRpcClient implements RpcClient {
             RaftNodeOptions node = options;
             boolean paced = node == null || node.pacesRetries();
             RetryScheduler.handleFailure(
-                    () -> to.retryMillis(endpoint, paced), () -> callback.complete(response, failure));
+                    () -> to.retryMillis(endpoint, paced, node != null && node.isBusy()),
+                    () -> callback.complete(response, failure));
         } else {
             callback.complete(response, null);
         }

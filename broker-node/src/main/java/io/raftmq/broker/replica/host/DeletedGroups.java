@@ -30,6 +30,12 @@ final class DeletedGroups {
     private PersistentMap<String, ConsumerGroup> seen = PersistentMap.empty();
     private long seenFloor;
 
+    /** Whether there may be work although no leadership has changed. */
+    @SuppressWarnings("ReferenceEquality") // images share the maps that have not changed
+    boolean isDue(MetadataImage image) {
+        return seen != image.groups() || seenFloor != image.cluster().subscriptionFloor() || !refused.isEmpty();
+    }
+
     /** Looks at the partitions for which something changed since the last call. */
     void attend(Collection<PartitionRuntime> partitions, MetadataImage image) {
         List<String> differing = seen.keysDifferingIn(image.groups());

@@ -22,7 +22,7 @@ final class FirstLeaders {
 
     /** Called by one thread, from when all replicas run that are placed here. */
     void update(Collection<PartitionRuntime> running) {
-        if (monotonicNanos.getAsLong() - startNanos > FirstCatchUp.PATIENCE.toNanos()) {
+        if (Set.of().equals(awaited) || monotonicNanos.getAsLong() - startNanos > FirstCatchUp.PATIENCE.toNanos()) {
             awaited = Set.of();
             return;
         }

@@ -12,6 +12,7 @@ import io.raftmq.meta.placement.LeaderBalance;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -35,6 +36,8 @@ final class LeaderDuties {
     private final LongSupplier monotonicNanos;
     private final LeadAttempts attempts = new LeadAttempts();
     private final TransferRound round = new TransferRound();
+    private MetadataImage planned = MetadataImage.EMPTY;
+    private List<LeaderBalance.Transfer> transfers = List.of();
 
     LeaderDuties(
             int nodeId, Partitions partitions, PartitionReports reports, PeerSpace peers, LongSupplier monotonicNanos) {
@@ -47,17 +50,21 @@ final class LeaderDuties {
         this.monotonicNanos = monotonicNanos;
     }
 
-    /** Reports and leads on all partitions led here, and has them forget deleted consumer groups. */
-    void attend(MetadataImage image) {
-        deletedGroups.attend(partitions.all(), image);
+    /** Reports and leads on those of {@code changed} that are led here, and has all partitions forget deleted consumer groups. */
+    void attend(MetadataImage image, Set<GroupId> changed) {
+        if (!changed.isEmpty() || deletedGroups.isDue(image)) {
+            deletedGroups.attend(partitions.all(), image);
+        }
         // Apart from the look at all of them, for the same reason as the host's starts.
-        partitions.all().stream()
-                .filter(runtime -> needsAttention(image, runtime))
-                .toList()
-                .forEach(runtime -> attend(image, runtime));
+        changed.stream().filter(id -> needsAttention(image, id)).toList().forEach(id -> attend(image, id));
     }
 
-    private static boolean needsAttention(MetadataImage image, PartitionRuntime runtime) {
+    /** Whether the partition is led here, and has yet to be reported or moved. */
+    boolean needsAttention(MetadataImage image, GroupId id) {
+        PartitionRuntime runtime = partitions.get(id);
+        if (runtime == null) {
+            return false;
+        }
         long term = runtime.status().servingTerm();
         return term > 0
                 && image.partition(runtime.id())
@@ -90,7 +97,7 @@ final class LeaderDuties {
     boolean balance(MetadataImage image) {
         attempts.forget(id -> partitions.get(id) == null);
         long now = monotonicNanos.getAsLong();
-        List<LeaderBalance.Transfer> due = LeaderBalance.transfers(image, nodeId);
+        List<LeaderBalance.Transfer> due = transfers(image);
         if (!round.tryBegin(due.stream().map(LeaderBalance.Transfer::group), now)) {
             return true;
         }
@@ -115,6 +122,15 @@ final class LeaderDuties {
             }
         }
         return false;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // images share the maps that have not changed
+    private List<LeaderBalance.Transfer> transfers(MetadataImage image) {
+        if (image.partitions() != planned.partitions() || image.nodes() != planned.nodes()) {
+            transfers = LeaderBalance.transfers(image, nodeId);
+        }
+        planned = image;
+        return transfers;
     }
 
     /** Lets go of what need not be kept, on the replicas of {@code whose} partitions that are hosted here. */

@@ -13,11 +13,13 @@ import io.raftmq.store.GroupOptions;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -32,6 +34,7 @@ final class LocalReplicas {
 
     private final Map<GroupId, Boolean> syncOf = new HashMap<>();
     private final Set<GroupId> notStarted = new HashSet<>();
+    private final StartPool pool = new StartPool(Runtime.getRuntime().availableProcessors());
     private final RaftStore store;
     private final PeerAddress self;
     private final int nodeId;
@@ -78,6 +81,29 @@ final class LocalReplicas {
                 partitions.all().stream().map(PartitionRuntime::id));
     }
 
+    /** Whether it is one of {@link #all}. */
+    boolean isStored(GroupId id) {
+        return partitions.get(id) != null || notStarted.contains(id) || quarantine.holds(id);
+    }
+
+    /** Whether the replica has yet to be started or erased. */
+    boolean isUnsettled(GroupId id) {
+        return partitions.get(id) != null
+                ? hasNoPlace(id)
+                : isStored(id)
+                        || image.get()
+                                .partition(id)
+                                .filter(partition -> partition.belongsTo(self))
+                                .isPresent();
+    }
+
+    /** The replicas that a restore has written since the last call. */
+    Set<GroupId> findImported() {
+        Set<GroupId> imported = store.takeImported();
+        notStarted.addAll(imported);
+        return imported;
+    }
+
     /** Stops a replica, and remembers that its data is here. */
     void suspend(GroupId id) {
         stop(id);
@@ -88,25 +114,37 @@ final class LocalReplicas {
         notStarted.remove(id);
     }
 
-    /** Starts the replicas that should run here and do not. */
-    void startMissing() {
+    /**
+     * Starts the replicas that should run here and do not.
+     *
+     * @param among includes all that are {@linkplain #isUnsettled unsettled} in this image
+     * @param meanwhile run between batches, since thousands of starts take many seconds
+     */
+    void startMissing(MetadataImage now, Set<GroupId> among, Runnable meanwhile) {
         notStarted.addAll(
                 quarantine.failures().takeDue(services.monotonicNanos().getAsLong()));
-        MetadataImage now = image.get();
         // Found first, started afterwards: the JVM would compile all of a start into a loop over every partition.
-        List<Partition> missing = now.partitions().values().stream()
+        List<Partition> missing = among.stream()
+                .map(now.partitions()::get)
+                .filter(Objects::nonNull)
                 .filter(partition -> isMissing(now, partition))
                 .sorted(Comparator.comparing(this::startsLast))
                 .toList();
         stopDeparted(partitions.all().size() + missing.size() - limit.limit());
         // A failed replica keeps its share of the limit until it is started again.
-        limit.admit(
-                        now,
-                        missing,
-                        id -> partitions.get(id) != null,
-                        partitions.all().size() + quarantine.failures().count())
-                .forEach(partition -> now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic)));
-        notStarted.addAll(store.takeImported());
+        List<Partition> admitted = limit.admit(
+                now,
+                missing,
+                id -> partitions.get(id) != null,
+                partitions.all().size() + quarantine.failures().count());
+        for (int from = 0; from < admitted.size(); from += pool.batchSize()) {
+            List<Runnable> starts = new ArrayList<>();
+            for (Partition partition : admitted.subList(from, Math.min(admitted.size(), from + pool.batchSize()))) {
+                now.topic(partition.id().topicUid()).ifPresent(topic -> host(partition, topic, starts));
+            }
+            pool.runAll(starts);
+            meanwhile.run();
+        }
     }
 
     /** Stops up to so many replicas that are only waiting to be erased, to free their heap for others. Their data stays. */
@@ -149,16 +187,28 @@ final class LocalReplicas {
         return partition.replicas().get(0).peer();
     }
 
-    private void host(Partition partition, Topic topic) {
+    /** Restarts a replica that runs at once, to keep its outage short. Adds the start of any other to {@code starts}. */
+    private void host(Partition partition, Topic topic, List<Runnable> starts) {
         GroupId id = partition.id();
         boolean sync = topic.config().syncBeforeAck();
         if (quarantine.holds(id)) {
             return; // since it was found missing: other starts may have taken seconds
         }
+        boolean runs = partitions.get(id) != null;
         stop(id);
         syncOf.put(id, sync);
         notStarted.remove(id);
         PartitionRuntime runtime = new PartitionRuntime(id, services, events);
+        if (runs) {
+            start(runtime, partition, sync);
+        } else {
+            starts.add(() -> start(runtime, partition, sync));
+        }
+    }
+
+    /** On any thread. */
+    private void start(PartitionRuntime runtime, Partition partition, boolean sync) {
+        GroupId id = partition.id();
         try {
             RaftGroup group = store.start(
                     new GroupOptions(

@@ -77,6 +77,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
 
     private final Quarantine quarantine;
     private final LocalReplicas replicas;
+    private final ChangedPartitions due;
     private final ReplicaEraser eraser;
 
     /**
@@ -113,6 +114,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         this.lookedNanos = services.monotonicNanos().getAsLong() - LOOK_APART.toNanos();
         this.replicas =
                 new LocalReplicas(store, self, nodeId, services, partitions, this, limit, quarantine, image, epoch);
+        this.due = new ChangedPartitions(replicas::all);
         this.eraser = new ReplicaEraser(
                 store,
                 replicas,
@@ -167,6 +169,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     public CompletableFuture<Void> stopForRestore(GroupId id, boolean givenUp) {
         return CompletableFuture.runAsync(
                 () -> {
+                    due.mark(id);
                     replicas.suspend(id);
                     if (givenUp) {
                         quarantine.end(id);
@@ -230,10 +233,14 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     @Override
     public void changed(GroupId id) {
         if (changed.add(id)) {
-            execute(() -> {
-                changed.remove(id);
-                ifCurrent(() -> duties.attend(image.get(), id));
-            });
+            execute(() -> attendChanged(id));
+        }
+    }
+
+    private void attendChanged(GroupId id) {
+        if (changed.remove(id)) {
+            due.mark(id);
+            ifCurrent(() -> duties.attend(image.get(), id));
         }
     }
 
@@ -243,15 +250,20 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
             return; // what is cut off now looks like damage; what is damaged is found at the next start
         }
         quarantine.add(id, why);
-        execute(() -> replicas.stop(id));
+        execute(() -> stop(id));
     }
 
     @Override
     public void failed(GroupId id, String why) {
         if (!closing) {
             quarantine.failures().add(id, why, nanos());
-            execute(() -> replicas.stop(id));
+            execute(() -> stop(id));
         }
+    }
+
+    private void stop(GroupId id) {
+        due.mark(id);
+        replicas.stop(id);
     }
 
     /** Stops every replica and keeps its data. Blocks until nothing touches their state any more. */
@@ -279,7 +291,6 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private void attend() {
         reconcile();
         ifCurrent(() -> {
-            duties.attend(image.get());
             if (!firstCatchUp.isOver() && isCaughtUpWithMetadata()) {
                 firstCatchUp.look(running());
             }
@@ -290,8 +301,16 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     }
 
     private void reconcile() {
-        replicas.startMissing();
-        eraser.eraseDeparted();
+        replicas.findImported().forEach(due::mark);
+        MetadataImage now = image.get();
+        due.round(now, epoch.getAsLong(), nanos(), ids -> {
+            replicas.startMissing(now, ids, () -> List.copyOf(changed).forEach(this::attendChanged));
+            eraser.eraseDeparted(ids);
+            ifCurrent(() -> duties.attend(image.get(), ids));
+            ids.stream()
+                    .filter(id -> replicas.isUnsettled(id) || duties.needsAttention(image.get(), id))
+                    .forEach(due::mark);
+        });
     }
 
     private void balance() {

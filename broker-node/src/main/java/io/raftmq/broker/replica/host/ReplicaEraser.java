@@ -49,8 +49,9 @@ final class ReplicaEraser {
         return erasures.kept();
     }
 
-    void eraseDeparted() {
-        Set<GroupId> leaving = replicas.all().filter(this::isToGo).collect(Collectors.toSet());
+    void eraseDeparted(Set<GroupId> among) {
+        Set<GroupId> leaving =
+                among.stream().filter(replicas::isStored).filter(this::isToGo).collect(Collectors.toSet());
         // On a full disk they stay until there is room: this thread must not wait for it, having everything else to do.
         if (!leaving.isEmpty() && store.hasRoom()) {
             erase(leaving.stream().limit(ERASED_A_ROUND).collect(Collectors.toSet()));

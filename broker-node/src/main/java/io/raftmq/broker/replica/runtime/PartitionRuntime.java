@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.StateSizes;
 import io.raftmq.broker.partition.model.group.LaneCounts;
 import io.raftmq.broker.partition.result.RetryCounts;
+import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ElectionCause;
 import io.raftmq.meta.limit.Limit;
@@ -161,6 +162,11 @@ public final class PartitionRuntime implements GroupListener {
         mailbox.submit(() -> {
             LeaderContext context = replica.leading();
             if (context == null) {
+                RaftGroup started = group;
+                // Only sends count, since consumers poll idle partitions too.
+                if (started != null && call.api() == ApiKey.PRODUCE) {
+                    started.leaderWanted();
+                }
                 call.fail(notLeader.failure("this node does not lead partition " + id, false));
                 return;
             }

@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -28,12 +29,18 @@ import org.slf4j.LoggerFactory;
  * are found by a sweep. One thread keeps time; the work, which waits for groups' locks and logs, runs elsewhere.
  */
 public final class ElectionDirector implements NodeLiveness.Listener, AutoCloseable {
+    /** How many threads the workers should have. They mostly wait for fsyncs, which they share. */
+    public static final int WORKERS =
+            Math.max(16, Math.min(64, 4 * Runtime.getRuntime().availableProcessors()));
+
     private static final long SWEEP_MILLIS = 250;
     private static final long LONGEST_SWEEP_MILLIS = 1_000;
     /** How often turns are passed on while replicas wait for theirs. */
     private static final long TURNS_MILLIS = 5;
     /** So often a candidate may try in vain before it goes behind the next in line of other groups. */
     private static final int PATIENCE = 3;
+    /** After so many failed attempts a busy group counts as idle, so that one that cannot elect does not slow the others. */
+    private static final int BUSY_ATTEMPTS = 2 * PATIENCE;
     /** Before the first candidates of all other groups. */
     private static final int URGENT_PLACE = -1;
     /** A suspicion that passes as soon as the peer is heard again should not cost a leadership. */
@@ -50,7 +57,10 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private final TimeoutScale scale;
     private final AtomicLong started = new AtomicLong();
     private final ScheduledThreadPoolExecutor clock;
+    private final AtomicBoolean becameBusy = new AtomicBoolean();
     // On the clock's thread:
+    private final ReviewQueue<ReplicaElections> reviews =
+            new ReviewQueue<>(replica -> onWorker(() -> review(replica)), this::after);
     private final ElectionTurns turns;
     /** For replicas that seem to have no quorum. They try, for that may be wrong, but take no turn from the others. */
     private final ElectionTurns hopelessTurns;
@@ -148,7 +158,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     /** The first in line cannot win; the next, who knows it, would wait for it in vain, and the partition with it. */
     private void standInstead(ReplicaElections replica) {
         if (place(replica) == 0 && replica.isLeaderLeaseVoid()) {
-            after(0, () -> giveTurn(new Candidacy(replica, Attempts.FIRST_RETRY_MILLIS), 0, false));
+            after(0, () -> giveTurn(new Candidacy(replica, Attempts.FIRST_RETRY_MILLIS, 0), 0, false));
         }
     }
 
@@ -168,11 +178,27 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         }
     }
 
+    /** A client waits for this replica's group to have a leader. */
+    public void onLeaderWanted(ReplicaElections replica) {
+        if (replica.activity().use()) {
+            becameBusy.set(true);
+        }
+    }
+
     @Override
     public void onChange(NodeAddress peer, boolean suspect) {
         if (suspect) {
-            replicas.values().forEach(replica -> onWorker(() -> review(replica)));
+            after(0, () -> reviewSoon(replicas.values()));
         }
+    }
+
+    private void reviewSoon(Collection<ReplicaElections> some) {
+        long now = System.nanoTime();
+        reviews.add(
+                some,
+                replica -> urgentGroups.contains(replica.group)
+                        ? Long.MIN_VALUE
+                        : replica.activity().idleNanos(now));
     }
 
     /** This process was paused: others may have been elected meanwhile. */
@@ -185,16 +211,18 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private void sweep() {
         after(Math.min(LONGEST_SWEEP_MILLIS, scale.forReplicas(SWEEP_MILLIS)), this::sweep);
         long now = System.nanoTime();
+        List<ReplicaElections> leaderless = new ArrayList<>();
         List<ReplicaElections> routine = new ArrayList<>();
         for (ReplicaElections replica : replicas.values()) {
             boolean unwell = replica.seemsUnwell();
             // While a peer is down that is true of every leader, and each was reviewed when the peer became suspect.
             if (unwell && !replica.isLeader()) {
-                onWorker(() -> review(replica));
+                leaderless.add(replica);
             } else if (unwell || replica.needsLook(now)) {
                 routine.add(replica);
             }
         }
+        reviewSoon(leaderless);
         if (!routine.isEmpty()) {
             onWorker(() -> routine.forEach(this::review));
         }
@@ -237,7 +265,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
             int rank = place(replica);
             if (rank >= 0) {
                 Attempts.Plan plan = replica.planAttempt(rank);
-                Candidacy candidacy = new Candidacy(replica, plan.retryMillis());
+                Candidacy candidacy = new Candidacy(replica, plan.retryMillis(), plan.before());
                 // Other groups' later candidates are held back by the queue while the node is busy.
                 long delay = urgentGroups.contains(replica.group)
                         ? scale.forReplicas(plan.delayMillis())
@@ -279,6 +307,10 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private void passTurns() {
         passing = true;
         try {
+            if (becameBusy.getAndSet(false)) {
+                turns.promote();
+                hopelessTurns.promote();
+            }
             turns.pass(System.nanoTime());
             hopelessTurns.pass(System.nanoTime());
         } finally {
@@ -293,12 +325,20 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private final class Candidacy implements ElectionTurns.Candidate {
         private final ReplicaElections replica;
         private final long retryMillis;
+        private final int failedAttempts;
         /** There was no reason to stand any more when the turn came, as after a suspicion that has passed. */
         private volatile boolean withdrawn;
 
-        Candidacy(ReplicaElections replica, long retryMillis) {
+        Candidacy(ReplicaElections replica, long retryMillis, int failedAttempts) {
             this.replica = replica;
             this.retryMillis = retryMillis;
+            this.failedAttempts = failedAttempts;
+        }
+
+        @Override
+        public boolean isBusy() {
+            return failedAttempts < BUSY_ATTEMPTS
+                    && (replica.activity().isBusy() || urgentGroups.contains(replica.group));
         }
 
         @Override

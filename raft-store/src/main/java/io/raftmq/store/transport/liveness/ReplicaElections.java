@@ -44,6 +44,7 @@ public final class ReplicaElections {
     private static final long UNREST_REVIEW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     final String group;
+    private final Activity activity;
     private final Node node;
     private final Predicate<NodeAddress> isSuspect;
     private final Consumer<String> showLeader;
@@ -106,6 +107,7 @@ public final class ReplicaElections {
         this.leaderHeardNanos = lastWellNanos;
         this.nextAttemptNanos = lastWellNanos;
         this.group = node.getGroupId();
+        this.activity = new Activity(clock);
         this.node = node;
         this.isSuspect = isSuspect;
         this.showLeader = showLeader;
@@ -127,6 +129,10 @@ public final class ReplicaElections {
                                 .nextLong(scale.forReplicas(minMillis), scale.forReplicas(maxMillis) + slack / 2);
             });
         }
+    }
+
+    public Activity activity() {
+        return activity;
     }
 
     static NodeAddress addressOf(PeerId peer) {

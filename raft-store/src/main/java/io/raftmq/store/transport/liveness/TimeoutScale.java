@@ -32,6 +32,10 @@ public record TimeoutScale(IntSupplier replicas, LongSupplier slackNanos) {
         return TimeUnit.NANOSECONDS.toMillis(slackNanos.getAsLong());
     }
 
+    boolean hasManyReplicas() {
+        return replicas.getAsInt() > UNSCALED_REPLICAS;
+    }
+
     /** Returns {@code timeout}, in any unit, for the current number of replicas and without slack. */
     long forReplicas(long timeout) {
         int counted = Math.max(UNSCALED_REPLICAS, Math.min(replicas.getAsInt(), MAX_FACTOR * UNSCALED_REPLICAS));

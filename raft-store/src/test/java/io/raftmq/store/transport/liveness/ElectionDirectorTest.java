@@ -73,16 +73,22 @@ class ElectionDirectorTest {
     void groupsWithoutAQuorumTakeNoTurnFromTheOthers() throws Exception {
         PeerId lost = new PeerId("127.0.0.1", 9704);
         suspects.add(address(lost));
-        assertOvertakesAThousandGroups(List.of(SELF, LEADER, lost), false);
+        assertOvertakesAThousandGroups(List.of(SELF, LEADER, lost), false, false);
     }
 
     @Test
     void theMetadataGroupStandsBeforeThePartitionsThatWait() throws Exception {
-        assertOvertakesAThousandGroups(VOTERS, true);
+        assertOvertakesAThousandGroups(VOTERS, true, false);
+    }
+
+    @Test
+    void aGroupThatAClientWaitsForStandsBeforeIdleOnes() throws Exception {
+        assertOvertakesAThousandGroups(VOTERS, false, true);
     }
 
     /** No election gets a response, so each of the others keeps its turn until that expires. */
-    private void assertOvertakesAThousandGroups(List<PeerId> theirVoters, boolean goesFirst) throws Exception {
+    private void assertOvertakesAThousandGroups(List<PeerId> theirVoters, boolean goesFirst, boolean wanted)
+            throws Exception {
         suspects.add(address(LEADER));
         List<String> groups = whereThisNodeHasRank(0, 1_001);
         String last = groups.get(1_000);
@@ -91,7 +97,10 @@ class ElectionDirectorTest {
                 new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run, () -> 0)) {
             groups.subList(0, 1_000)
                     .forEach(group -> director.add(follower(group), theirVoters, null, false, follower -> {}));
-            director.add(follower(last), VOTERS, null, goesFirst, follower -> {});
+            ReplicaElections replica = director.add(follower(last), VOTERS, null, goesFirst, follower -> {});
+            if (wanted) {
+                director.onLeaderWanted(replica);
+            }
             int before = 0;
             while (!last.equals(Objects.requireNonNull(stood.poll(30, TimeUnit.SECONDS)))) {
                 before++;

@@ -17,6 +17,12 @@ class ElectionTurnsTest {
         private boolean settled;
         private boolean askingForVotes;
         private boolean refused;
+        private boolean busy;
+
+        @Override
+        public boolean isBusy() {
+            return busy;
+        }
 
         @Override
         public boolean isSettled() {
@@ -40,9 +46,14 @@ class ElectionTurnsTest {
     }
 
     private List<Replica> ask(int count, int rank) {
+        return ask(count, rank, false);
+    }
+
+    private List<Replica> ask(int count, int rank, boolean busy) {
         List<Replica> replicas = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Replica replica = new Replica();
+            replica.busy = busy;
             turns.ask(replica, rank);
             replicas.add(replica);
         }
@@ -50,8 +61,66 @@ class ElectionTurnsTest {
     }
 
     @Test
+    void aBusyGroupWaitsNeitherForQueuedNorForRunningElectionsOfIdleOnes() {
+        ask(1_000, 0);
+        turns.pass(0);
+        stood.clear();
+        List<Replica> busy = ask(3, 1, true);
+        turns.pass(1);
+        assertThat(stood).isEqualTo(busy);
+    }
+
+    @Test
+    void aGroupThatBecomesBusyLeavesTheIdleQueue() {
+        Replica last = ask(1_000, 0).get(999);
+        turns.pass(0);
+        stood.clear();
+        last.busy = true;
+        turns.promote();
+        turns.pass(1);
+        assertThat(stood).containsExactly(last);
+        for (long now = 0; turns.isAnyoneWaiting(); now += ElectionTurns.LONGEST_NANOS) {
+            turns.pass(now);
+        }
+        assertThat(stood).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void idleGroupsAreElectedWhileBusyOnesKeepComing() {
+        replicas = 5_000;
+        List<Replica> idle = ask(10 * ElectionTurns.RESERVED, 1);
+        for (int round = 0; round < 10; round++) {
+            ask(2 * ElectionTurns.AT_ONCE, 0, true);
+            turns.pass(round);
+            stood.forEach(replica -> replica.settled = true);
+        }
+        assertThat(stood).containsAll(idle);
+    }
+
+    @Test
+    void manyIdleGroupsYieldUntilTheBusyOnesHaveRecovered() {
+        replicas = 5_000;
+        ask(1_000, 0);
+        Replica busy = ask(1, 0, true).get(0);
+        turns.pass(0);
+        busy.settled = true;
+        turns.pass(ElectionTurns.RECOVERY_NANOS - 1);
+        assertThat(stood).hasSize(1 + ElectionTurns.RESERVED);
+        turns.pass(ElectionTurns.RECOVERY_NANOS);
+        assertThat(stood).hasSize(1 + ElectionTurns.AT_ONCE);
+    }
+
+    @Test
+    void aSmallNodeLeavesNoTurnUnused() {
+        ask(ElectionTurns.AT_ONCE, 0);
+        ask(1, 0, true);
+        turns.pass(0);
+        assertThat(stood).hasSize(ElectionTurns.AT_ONCE);
+    }
+
+    @Test
     void aFewStandAtATimeAndTheNextWhenTheyHaveALeader() {
-        List<Replica> all = ask(100, 0);
+        List<Replica> all = ask(1_000, 0);
         turns.pass(0);
         assertThat(stood).isEqualTo(all.subList(0, ElectionTurns.AT_ONCE));
         assertThat(turns.isAnyoneWaiting()).isTrue();
