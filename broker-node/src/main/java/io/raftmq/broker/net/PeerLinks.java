@@ -52,6 +52,11 @@ public final class PeerLinks implements AutoCloseable {
         clusterId = cluster;
     }
 
+    /** The number of event loops that the links are spread over. */
+    public int loopCount() {
+        return loops.all().size();
+    }
+
     /** The handshake that begins a connection. */
     public HandshakeRequest introduction() {
         return introduction.toBuilder().setClusterId(clusterId).build();

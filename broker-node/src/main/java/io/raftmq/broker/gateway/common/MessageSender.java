@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Stores the messages of all gateway clients of this node. A message leaves at once if no other batch has its event loop's
+ * Stores the messages of all gateway clients of this node. A message leaves at once if no other batch has the
  * turn; otherwise it joins the next batch. The node is one idempotent producer, so a batch that is resent after a leader change is
  * stored once. Queued sends are bounded by the request memory that their callers hold. Thread-safe.
  */
@@ -26,8 +26,9 @@ public final class MessageSender {
     private final List<SendQueues> shards = new ArrayList<>();
 
     public MessageSender(GatewayServices node) {
+        SendTurns turns = new SendTurns();
         for (EventLoop loop : node.loops().all()) {
-            shards.add(new SendQueues(node, loop));
+            shards.add(new SendQueues(node, loop, turns));
         }
     }
 

@@ -57,10 +57,10 @@ final class SendQueues {
     /** What a partition's next batch is stamped with. */
     private record Position(long producerId, int epoch, long sequence) {}
 
-    SendQueues(GatewayServices node, EventLoop loop) {
+    SendQueues(GatewayServices node, EventLoop loop, SendTurns turns) {
         this.node = node;
         this.loop = loop;
-        this.turns = new SendTurns(loop, node.loops().all().size() == 1);
+        this.turns = turns;
     }
 
     /** From any thread. */
@@ -76,7 +76,7 @@ final class SendQueues {
                 loop.execute(() -> sendNext(partition));
             }
             queue.add(pending);
-            turns.arrived();
+            turns.arrived(loop, partition);
         });
         return pending.result();
     }
@@ -88,13 +88,14 @@ final class SendQueues {
         } else if (SendBatch.isWorthSendingNow(queue)) {
             var unused = sendBatch(partition, queue);
         } else {
-            turns.take(queue::size, () -> sendBatch(partition, queue));
+            turns.take(loop, partition, queue::size, () -> sendBatch(partition, queue));
         }
     }
 
     private CompletableFuture<?> sendBatch(GroupId partition, ArrayDeque<PendingSend> queue) {
         SendBatch batch = SendBatch.take(queue, hasClientQuotas());
         return store(partition, batch).whenComplete((response, thrown) -> {
+            turns.acknowledging(partition);
             loop.execute(() -> sendNext(partition));
             if (thrown == null && !response.header().getRetryResponse().isEmpty()) {
                 batch.completeRetries(RetryKeys.results(response.header()), queue);

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.common;
 
+import io.raftmq.store.GroupId;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,104 +12,154 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the partitions of one event loop send their batches in turn. A Raft entry costs about as much with one message as with a
+ * Lets the partitions of a node send their batches in turn. A Raft entry costs about as much with one message as with a
  * hundred, and producers spread their messages over all queues, so sending each at once wastes most of the CPU. A batch leaves
  * at once if no other has the turn. Otherwise it gathers messages, but no longer than {@link #MAX_WAIT_MS}, so that a slow,
  * leaderless or busy partition does not hold up the rest.
  *
  * <p>A producer thread takes the queues in order, so threads that are acknowledged together send to the same queue next. The
- * largest batch goes first: its threads then catch up with those of smaller batches, and stay with them. Owned by the event loop.
+ * largest batch goes first: its threads then catch up with those of smaller batches, and stay with them. A turn that acknowledged
+ * several sends lasts until as many new ones have arrived, so that they stay in one batch.
+ *
+ * <p>Thread-safe. Each partition calls it on its own event loop, where its batches are started too.
  */
-@SuppressWarnings("ReferenceEquality")
 final class SendTurns {
     static final int MAX_WAIT_MS = 10;
     static final int MAX_LINGER_MS = 5;
 
-    private final EventExecutor loop;
-    private final boolean lingers;
-    /** Oldest first, each with the timer that starts it when it is overdue. */
-    private final Map<Turn, Future<?>> waiting = new LinkedHashMap<>();
+    /** Oldest first. */
+    private final Map<GroupId, Turn> waiting = new LinkedHashMap<>();
     /** The turn that the waiting ones wait for. */
     private @Nullable Turn current;
-    /** How many more sends the current turn lingers for after its batch was stored. */
-    private int awaited;
 
-    private record Turn(IntSupplier queued, Supplier<CompletableFuture<?>> send) {}
+    private static final class Turn {
+        final EventExecutor loop;
+        final GroupId partition;
+        final IntSupplier queued;
+        final Supplier<CompletableFuture<?>> send;
+        /** The value of {@link #queued} for other loops, while it waits. */
+        int size;
+        /** Starts it when it is overdue. */
+        @Nullable Future<?> timer;
+        /** The node's new sends since its batch was stored. */
+        int arrivals;
+        /** The number of arrivals that ends its linger; 0 until it lingers. */
+        int awaited;
 
-    /**
-     * @param lingers whether a turn that acknowledged several sends lasts until as many new ones have arrived, so that they stay
-     *     in one batch. Useful only if this loop has all partitions, since they would arrive at another one
-     */
-    SendTurns(EventExecutor loop, boolean lingers) {
-        this.loop = loop;
-        this.lingers = lingers;
-    }
-
-    /**
-     * @param queued the number of sends that wait in the partition
-     * @param send takes a batch of them and starts it
-     */
-    void take(IntSupplier queued, Supplier<CompletableFuture<?>> send) {
-        Turn turn = new Turn(queued, send);
-        if (current == null) {
-            start(turn);
-        } else {
-            waiting.put(turn, loop.schedule(() -> start(turn), MAX_WAIT_MS, TimeUnit.MILLISECONDS));
+        Turn(EventExecutor loop, GroupId partition, IntSupplier queued, Supplier<CompletableFuture<?>> send) {
+            this.loop = loop;
+            this.partition = partition;
+            this.queued = queued;
+            this.send = send;
+            this.size = queued.getAsInt();
         }
     }
 
-    /** Called for each send that is queued for any of the loop's partitions. */
-    void arrived() {
+    /**
+     * A partition asks for one turn at a time.
+     *
+     * @param queued the number of sends that wait in the partition
+     * @param send takes a batch of them and starts it
+     */
+    void take(EventExecutor loop, GroupId partition, IntSupplier queued, Supplier<CompletableFuture<?>> send) {
+        Turn turn = new Turn(loop, partition, queued, send);
+        synchronized (this) {
+            if (current != null) {
+                waiting.put(partition, turn);
+                turn.timer = loop.schedule(() -> startOverdue(turn), MAX_WAIT_MS, TimeUnit.MILLISECONDS);
+                return;
+            }
+            current = turn;
+        }
+        start(turn);
+    }
+
+    /** Called for each send that is queued. */
+    synchronized void arrived(EventExecutor loop, GroupId partition) {
+        Turn own = waiting.get(partition);
+        if (own != null) {
+            own.size++;
+        }
         Turn turn = current;
-        if (turn != null && awaited > 0 && --awaited == 0) {
+        if (turn != null && ++turn.arrivals == turn.awaited) {
             // After the send's partition has asked for its turn.
             loop.execute(() -> end(turn));
         }
     }
 
-    /** The newest turn replaces a slow one as the turn to wait for. */
-    private void start(Turn turn) {
-        Future<?> timer = waiting.remove(turn);
-        if (timer != null) {
-            timer.cancel(false);
+    /** Called before a batch's sends are acknowledged: the first producer can be back on another loop before the last is told. */
+    synchronized void acknowledging(GroupId partition) {
+        if (current != null && current.awaited == 0 && current.partition.equals(partition)) {
+            current.arrivals = 0;
         }
-        current = turn;
-        awaited = 0;
-        long startNanos = loop.ticker().nanoTime();
-        int before = turn.queued().getAsInt();
-        CompletableFuture<?> batch = turn.send().get();
-        int sends = before - turn.queued().getAsInt();
+    }
+
+    /** The newest turn replaces a slow one as the turn to wait for. */
+    private void startOverdue(Turn turn) {
+        synchronized (this) {
+            if (!waiting.remove(turn.partition, turn)) {
+                return;
+            }
+            current = turn;
+        }
+        start(turn);
+    }
+
+    private void start(Turn turn) {
+        if (turn.timer != null) {
+            turn.timer.cancel(false);
+        }
+        long startNanos = turn.loop.ticker().nanoTime();
+        int before = turn.queued.getAsInt();
+        CompletableFuture<?> batch = turn.send.get();
+        int sends = before - turn.queued.getAsInt();
         var unused = batch.whenCompleteAsync(
                 (result, thrown) -> {
-                    if (lingers && sends > 1 && thrown == null && current == turn) {
-                        linger(turn, sends, loop.ticker().nanoTime() - startNanos);
-                    } else {
+                    if (thrown != null || !linger(turn, sends, turn.loop.ticker().nanoTime() - startNanos)) {
                         end(turn);
                     }
                 },
-                loop);
+                turn.loop);
     }
 
-    /** The limit follows the batch's own latency, so that a fast cluster is not slowed down by producers that do not return. */
-    private void linger(Turn turn, int sends, long tookNanos) {
-        awaited = sends;
+    /**
+     * Returns false if there is nothing to wait for. The limit follows the batch's own latency, so that a fast cluster is not slowed
+     * down by producers that do not return.
+     */
+    private synchronized boolean linger(Turn turn, int sends, long tookNanos) {
+        if (sends <= 1 || current != turn || turn.arrivals >= sends) {
+            return false;
+        }
+        turn.awaited = sends;
         long limit = Math.min(2 * tookNanos, TimeUnit.MILLISECONDS.toNanos(MAX_LINGER_MS));
-        var unused = loop.schedule(() -> end(turn), limit, TimeUnit.NANOSECONDS);
+        var unused = turn.loop.schedule(() -> end(turn), limit, TimeUnit.NANOSECONDS);
+        return true;
     }
 
     private void end(Turn turn) {
-        if (current != turn) {
-            return;
+        Turn next = passOn(turn);
+        if (next != null && next.loop.inEventLoop()) {
+            start(next);
+        } else if (next != null) {
+            next.loop.execute(() -> start(next));
         }
-        current = null;
+    }
+
+    /** Returns the turn to start, if any. */
+    private synchronized @Nullable Turn passOn(Turn ended) {
+        if (current != ended) {
+            return null;
+        }
         Turn largest = null;
-        for (Turn next : waiting.keySet()) {
-            if (largest == null || next.queued().getAsInt() > largest.queued().getAsInt()) {
+        for (Turn next : waiting.values()) {
+            if (largest == null || next.size > largest.size) {
                 largest = next;
             }
         }
         if (largest != null) {
-            start(largest);
+            waiting.remove(largest.partition);
         }
+        current = largest;
+        return largest;
     }
 }

@@ -3,8 +3,6 @@ package io.raftmq.broker.replica.runtime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.store.EventLoops;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -16,7 +14,8 @@ public final class PartitionLoops implements AutoCloseable {
     private static final long STOP_SECONDS = 5;
 
     private final EventLoops loops;
-    private final Map<EventExecutor, ProposalRounds> rounds = new ConcurrentHashMap<>();
+    private final LoopPlacement<EventExecutor> placement;
+    private final ProposalRounds rounds = new ProposalRounds();
     /** Takes one task of each partition at most, which does nothing else meanwhile. */
     private final ThreadPoolExecutor waiting = few("partition-waits");
     /** Apart from these: a node whose disk is full must be able to hand its partitions over. */
@@ -30,6 +29,7 @@ public final class PartitionLoops implements AutoCloseable {
      */
     public PartitionLoops(EventLoops loops) {
         this.loops = loops;
+        this.placement = new LoopPlacement<>(loops.all());
         waiting.allowCoreThreadTimeOut(false);
         waiting.prestartAllCoreThreads();
     }
@@ -46,14 +46,12 @@ public final class PartitionLoops implements AutoCloseable {
         return threads;
     }
 
-    /** The loop for the next partition, taken in turn. */
-    EventExecutor next() {
-        return loops.next();
+    LoopPlacement<EventExecutor> placement() {
+        return placement;
     }
 
-    /** What the partitions of {@code loop} share. */
-    ProposalRounds roundsOf(EventExecutor loop) {
-        return rounds.computeIfAbsent(loop, ProposalRounds::new);
+    ProposalRounds rounds() {
+        return rounds;
     }
 
     /** For what a loop must not do itself, since it may take long. */

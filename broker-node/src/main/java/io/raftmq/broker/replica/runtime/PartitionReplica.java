@@ -56,7 +56,7 @@ final class PartitionReplica {
         this.events = events;
         this.status = status;
         this.notLeader = notLeader;
-        loop = services.loops().next();
+        loop = services.loops().placement().assign(id);
         mailbox = new Mailbox(loop, services.monotonicNanos(), this::afterRound);
         alarm = new Alarm(loop, services.monotonicNanos(), () -> mailbox.submit(this::tryPolls));
         machine = new PartitionMachine(services.partitionLimits(), services.groupSettings(), services.featureLevel());
@@ -203,7 +203,8 @@ final class PartitionReplica {
                 machine.startLeading(term),
                 in,
                 this::proposalFailed,
-                services.loops().roundsOf(loop),
+                services.loops().rounds(),
+ loop,
                 mailbox::submit);
         lastPump = pump;
         leading = new LeaderContext(in, machine, pump, clock, polls, services, notLeader, this::whileLeading);
@@ -276,6 +277,9 @@ final class PartitionReplica {
 
     /** Stops for good. */
     void end() {
+        if (!ended) {
+            services.loops().placement().remove(id);
+        }
         ended = true;
         stopLeading();
         alarm.cancel();

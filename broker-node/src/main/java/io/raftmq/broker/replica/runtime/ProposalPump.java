@@ -1,5 +1,6 @@
 package io.raftmq.broker.replica.runtime;
 
+import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.partition.decide.PartitionLeader;
 import io.raftmq.broker.partition.decide.ProposedEntry;
 import io.raftmq.store.Proposal;
@@ -21,6 +22,7 @@ final class ProposalPump implements ProposalRounds.Member {
     private final RaftGroup group;
     private final FailureSink failures;
     private final ProposalRounds rounds;
+    private final EventExecutor loop;
     private final Executor mailbox;
     private int inFlight;
 
@@ -30,11 +32,12 @@ final class ProposalPump implements ProposalRounds.Member {
     }
 
     ProposalPump(
-            PartitionLeader leader, RaftGroup group, FailureSink failures, ProposalRounds rounds, Executor mailbox) {
+            PartitionLeader leader, RaftGroup group, FailureSink failures, ProposalRounds rounds, EventExecutor loop, Executor mailbox) {
         this.leader = leader;
         this.group = group;
         this.failures = failures;
         this.rounds = rounds;
+        this.loop = loop;
         this.mailbox = mailbox;
     }
 
@@ -46,7 +49,7 @@ final class ProposalPump implements ProposalRounds.Member {
     void pump() {
         while (inFlight < MAX_IN_FLIGHT) {
             ProposedEntry next = leader.peekEntry();
-            if (next == null || (next.isOpen() && isSmall(next) && !rounds.admits(this, next.records()))) {
+            if (next == null || (next.isOpen() && isSmall(next) && !rounds.admits(loop, this, next.records()))) {
                 return;
             }
             proposeNext();
@@ -71,7 +74,7 @@ final class ProposalPump implements ProposalRounds.Member {
         ProposedEntry entry = leader.pollEntry();
         if (entry != null) {
             inFlight++;
-            ProposalRounds.Round round = isSmall(entry) ? rounds.proposed(entry.records()) : null;
+            ProposalRounds.Round round = isSmall(entry) ? rounds.proposed(loop, entry.records()) : null;
             group.propose(entry.payload(), leader.term(), new InFlight(this, entry, round));
         }
     }
@@ -87,7 +90,7 @@ final class ProposalPump implements ProposalRounds.Member {
         void cameBack() {
             pump.inFlight--;
             if (round != null) {
-                round.cameBack(entry.records());
+                round.cameBack(pump.loop, entry.records());
             }
         }
 

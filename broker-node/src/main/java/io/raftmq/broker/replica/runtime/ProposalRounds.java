@@ -1,18 +1,18 @@
 package io.raftmq.broker.replica.runtime;
 
+import java.util.HashMap;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the partitions of one event loop propose their small entries together, so that they share one socket write per peer and
+ * Lets the partitions of a node propose their small entries together, so that they share one socket write per peer and
  * one fsync per node. While fewer than {@link #CONCURRENCY} records are in flight, an entry is proposed at once. Otherwise it
  * stays open until the round in flight has come back. The clients that this round acknowledged usually send again at once, so the
- * next round lingers for them. Owned by the event loop.
+ * next round lingers for them. Thread-safe; a member calls it on its own event loop.
  */
 final class ProposalRounds {
     static final int CONCURRENCY = 4;
@@ -23,8 +23,6 @@ final class ProposalRounds {
     /** A round lingers no longer than this, and no longer than the one before it took. */
     static final long MAX_LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private final EventExecutor loop;
-
     /** With the number of records in each one's open entry. */
     private final Map<Member, Integer> waiting = new LinkedHashMap<>();
 
@@ -34,12 +32,14 @@ final class ProposalRounds {
     /** The number of waiting records that ends the linger; 0 if there is none. */
     private int awaitedRecords;
 
-    private @Nullable Future<?> deadline;
-    private long deadlineNanos;
+    /** The earliest one starts the next round. Each loop has its own, so that a stalled loop holds up no other. */
+    private final Map<EventExecutor, Deadline> deadlines = new HashMap<>();
+
+    private record Deadline(long atNanos, Future<?> timer) {}
 
     /** A partition that waits for the next round. */
     interface Member {
-        /** It may propose one entry now. Must not call back before it returns. */
+        /** It may propose one entry now. Called on any event loop. */
         void release();
     }
 
@@ -54,52 +54,41 @@ final class ProposalRounds {
         private long overdueNanos;
 
         /** An entry of this round was committed, or has failed. */
-        void cameBack(int records) {
-            inFlight -= records;
-            if (this != current) {
-                return;
-            }
-            long took = now() - startNanos;
-            if (inFlight == 0) {
-                finished(peak, took);
-            } else if (!anyCameBack) {
-                anyCameBack = true;
-                overdueNanos = now() + Math.max(took, MAX_LINGER_NANOS);
-                if (!waiting.isEmpty()) {
-                    releaseWithin(patience());
-                }
+        void cameBack(EventExecutor loop, int records) {
+            if (subtract(loop, this, records)) {
+                release(this);
             }
         }
 
-        private long patience() {
-            return anyCameBack && inFlight > 0 ? Math.min(MAX_WAIT_NANOS, overdueNanos - now()) : MAX_WAIT_NANOS;
+        private long patience(long now) {
+            return anyCameBack && inFlight > 0 ? Math.min(MAX_WAIT_NANOS, overdueNanos - now) : MAX_WAIT_NANOS;
         }
-    }
-
-    ProposalRounds(EventExecutor loop) {
-        this.loop = loop;
     }
 
     /** Whether an open entry of so many records may be proposed now. If not, its partition is released later. */
-    boolean admits(Member member, int records) {
-        if (waiting.isEmpty() && awaitedRecords == 0 && current.inFlight < CONCURRENCY) {
-            return true;
+    boolean admits(EventExecutor loop, Member member, int records) {
+        Round ended;
+        synchronized (this) {
+            if (waiting.isEmpty() && awaitedRecords == 0 && current.inFlight < CONCURRENCY) {
+                return true;
+            }
+            Integer before = waiting.put(member, records);
+            waitingRecords += records - (before == null ? 0 : before);
+            if (awaitedRecords == 0 || waitingRecords < awaitedRecords) {
+                releaseWithin(loop, current.patience(now(loop)));
+                return false;
+            }
+            ended = current;
         }
-        Integer before = waiting.put(member, records);
-        waitingRecords += records - (before == null ? 0 : before);
-        if (awaitedRecords > 0 && waitingRecords >= awaitedRecords) {
-            release();
-        } else {
-            releaseWithin(current.patience());
-        }
+        release(ended);
         return false;
     }
 
     /** Counts an entry that is being proposed, and returns the round that must be told when it comes back. */
-    Round proposed(int records) {
+    synchronized Round proposed(EventExecutor loop, int records) {
         Round round = current;
         if (round.inFlight == 0) {
-            round.startNanos = now();
+            round.startNanos = now(loop);
             round.peak = 0;
             round.anyCameBack = false;
         }
@@ -108,43 +97,66 @@ final class ProposalRounds {
         return round;
     }
 
-    private void finished(int records, long tookNanos) {
-        if (records >= CONCURRENCY) {
-            // Not for all of them: some clients move on to a partition elsewhere.
-            awaitedRecords = waitingRecords + records * 3 / 4;
-            releaseWithin(Math.min(tookNanos, MAX_LINGER_NANOS));
-        } else if (!waiting.isEmpty()) {
-            release();
+    /** Returns whether the next round starts at once. */
+    private synchronized boolean subtract(EventExecutor loop, Round round, int records) {
+        round.inFlight -= records;
+        if (round != current) {
+            return false;
         }
+        long now = now(loop);
+        long took = now - round.startNanos;
+        if (round.inFlight == 0) {
+            if (round.peak < CONCURRENCY) {
+                return !waiting.isEmpty();
+            }
+            // Not for all of them: some clients move on to a partition elsewhere.
+            awaitedRecords = waitingRecords + round.peak * 3 / 4;
+            releaseWithin(loop, Math.min(took, MAX_LINGER_NANOS));
+        } else if (!round.anyCameBack) {
+            round.anyCameBack = true;
+            round.overdueNanos = now + Math.max(took, MAX_LINGER_NANOS);
+            if (!waiting.isEmpty()) {
+                releaseWithin(loop, round.patience(now));
+            }
+        }
+        return false;
     }
 
-    private void releaseWithin(long nanos) {
-        long at = now() + nanos;
-        if (deadline != null) {
-            if (at - deadlineNanos >= 0) {
+    private void releaseWithin(EventExecutor loop, long nanos) {
+        long at = now(loop) + nanos;
+        Deadline known = deadlines.get(loop);
+        if (known != null) {
+            if (at - known.atNanos() >= 0) {
                 return;
             }
-            deadline.cancel(false);
+            known.timer().cancel(false);
         }
-        deadlineNanos = at;
-        deadline = loop.schedule(this::release, nanos, TimeUnit.NANOSECONDS);
+        Round round = current;
+        deadlines.put(loop, new Deadline(at, loop.schedule(() -> release(round), nanos, TimeUnit.NANOSECONDS)));
     }
 
-    /** Starts the next round. Entries that are still in flight hold up nothing from now on. */
-    private void release() {
-        if (deadline != null) {
-            deadline.cancel(false);
-            deadline = null;
+    /** Starts the next round, unless another loop just has. Entries that are still in flight hold up nothing from now on. */
+    private void release(Round ended) {
+        List<Member> released;
+        List<Deadline> obsolete;
+        synchronized (this) {
+            if (ended != current) {
+                return;
+            }
+            obsolete = List.copyOf(deadlines.values());
+            deadlines.clear();
+            released = List.copyOf(waiting.keySet());
+            waiting.clear();
+            waitingRecords = 0;
+            awaitedRecords = 0;
+            current = new Round();
         }
-        List<Member> released = List.copyOf(waiting.keySet());
-        waiting.clear();
-        waitingRecords = 0;
-        awaitedRecords = 0;
-        current = new Round();
+        // Outside the lock, since waking another loop takes a system call.
+        obsolete.forEach(deadline -> deadline.timer().cancel(false));
         released.forEach(Member::release);
     }
 
-    private long now() {
+    private static long now(EventExecutor loop) {
         return loop.ticker().nanoTime();
     }
 }

@@ -23,16 +23,18 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Sends a front end's request to another node, which serves it on behalf of the same user and client id. Thread-safe. */
 final class Forwarder {
     /** Long polls and large reads have other links, so that they do not hold up short requests. */
-    private static final int SHORT_LINK = 1;
+    private static final int MAX_SHORT_LINKS = 8;
 
     private final PeerLinks links;
     private final Access access;
+    private final int loops;
     private final Map<Endpoint, PollLinks> polls = new ConcurrentHashMap<>();
     private final Map<Endpoint, ForwardExpiry> expiries = new ConcurrentHashMap<>();
 
     Forwarder(PeerLinks links, Access access) {
         this.links = links;
         this.access = access;
+        this.loops = links.loopCount();
     }
 
     <T extends Message> CompletableFuture<Response<T>> forward(
@@ -53,11 +55,12 @@ final class Forwarder {
                 .setAnonymousAllowed(user == null && access.modeOf(caller.session()) != access.mode())
                 .build();
         Duration timeout = request.timeout().plusMillis(target.waitMs());
+        int shortLink = shortLink(target, loops);
         if (request.api() == ApiKey.PRODUCE) {
-            return forwardSend(to, request, header);
+            return forwardSend(to, shortLink, request, header);
         }
         if (target.waitMs() == 0 && creditBytes <= BudgetedRead.MAX_CREDIT) {
-            return links.forward(to.host(), to.port(), SHORT_LINK, request.api(), header, request.payload(), timeout);
+            return links.forward(to.host(), to.port(), shortLink, request.api(), header, request.payload(), timeout);
         }
         PollLinks open = polls.computeIfAbsent(to, node -> new PollLinks());
         int link = open.take();
@@ -67,17 +70,23 @@ final class Forwarder {
                     PollLinks.MAX_POLLS + " long polls are forwarded to " + to + "; spread consumers over more nodes"));
         }
         CompletableFuture<Response<T>> poll = links.forward(
-                to.host(), to.port(), SHORT_LINK + 1 + link, request.api(), header, request.payload(), timeout);
+                to.host(), to.port(), MAX_SHORT_LINKS + 1 + link, request.api(), header, request.payload(), timeout);
         var unused = poll.whenComplete((response, thrown) -> open.release(link));
         return poll;
     }
 
+    /** One link for every two event loops, numbered from 1. A partition always takes the same, so its requests keep their order. */
+    static int shortLink(Target target, int loops) {
+        int count = Math.max(1, Math.min(MAX_SHORT_LINKS, loops / 2));
+        return 1 + Math.floorMod(target.topicUid() + target.partition(), count);
+    }
+
     private <T extends Message> CompletableFuture<Response<T>> forwardSend(
-            Endpoint to, Request<T> request, ForwardRequest header) {
+            Endpoint to, int link, Request<T> request, ForwardRequest header) {
         ForwardExpiry expiry = expiries.computeIfAbsent(to, node -> new ForwardExpiry());
         ForwardRequest stamped = expiry.stamp(header, ForwardExpiry.clockMs());
         CompletableFuture<Response<T>> sent = links.forward(
-                to.host(), to.port(), SHORT_LINK, request.api(), stamped, request.payload(), request.timeout());
+                to.host(), to.port(), link, request.api(), stamped, request.payload(), request.timeout());
         var unused = sent.whenComplete((response, thrown) -> {
             if (thrown == null) {
                 expiry.served(stamped, ForwardExpiry.clockMs());

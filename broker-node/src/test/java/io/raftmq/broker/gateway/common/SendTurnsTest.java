@@ -1,5 +1,11 @@
 package io.raftmq.broker.gateway.common;
 
+import io.raftmq.store.GroupId;
+import io.raftmq.store.EventLoops;
+import io.netty.channel.EventLoop;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -15,7 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SendTurnsTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private SendTurns turns = new SendTurns(channel.eventLoop(), true);
+    private final SendTurns turns = new SendTurns();
+    private final Map<String, GroupId> partitions = new LinkedHashMap<>();
     private final Map<String, CompletableFuture<Void>> started = new LinkedHashMap<>();
 
     @BeforeEach
@@ -55,7 +62,8 @@ class SendTurnsTest {
     void theLargestBatchGoesFirstButASmallOneWaitsNoLongerThanTheLimit() {
         take("a", "small");
         advance(1);
-        take("large", 2).addAndGet(3);
+        take("large", 2);
+        arrive("large", 3);
         take("medium", 4);
         complete("a");
         assertThat(started).containsOnlyKeys("a", "large");
@@ -70,12 +78,11 @@ class SendTurnsTest {
         take("next");
         advance(1);
         complete("three");
-        turns.arrived();
-        turns.arrived();
+        arrive("next", 2);
         channel.runPendingTasks();
         assertThat(started).containsOnlyKeys("three");
 
-        turns.arrived();
+        arrive("next", 1);
         channel.runPendingTasks();
         assertThat(started).containsOnlyKeys("three", "next");
     }
@@ -97,7 +104,7 @@ class SendTurnsTest {
     @Test
     void aSendThatTravelsAloneDoesNotLingerForThoseBehindIt() {
         AtomicInteger queued = new AtomicInteger(3);
-        turns.take(queued::get, () -> {
+        turns.take(channel.eventLoop(), partition("alone"), queued::get, () -> {
             queued.decrementAndGet();
             return start("alone");
         });
@@ -108,13 +115,56 @@ class SendTurnsTest {
     }
 
     @Test
-    void oneOfSeveralLoopsDoesNotLinger() {
-        turns = new SendTurns(channel.eventLoop(), false);
+    void sendsThatArrivedBeforeTheAcknowledgementDoNotEndTheLinger() {
+        take("three", 3);
+        take("next");
+        arrive("next", 3);
+        advance(1);
+        complete("three");
+        assertThat(started).containsOnlyKeys("three");
+    }
+
+    @Test
+    void producersThatReturnDuringTheAcknowledgementAreNotAwaited() {
         take("three", 3);
         take("next");
         advance(1);
-        complete("three");
+        turns.acknowledging(partition("three"));
+        arrive("next", 3);
+        started.get("three").complete(null);
+        channel.runPendingTasks();
         assertThat(started).containsKey("next");
+    }
+
+    @Test
+    void eachBatchStartsOnceAndOnItsOwnLoop() throws InterruptedException {
+        int batches = 1_000;
+        Queue<Boolean> onOwnLoop = new ConcurrentLinkedQueue<>();
+        Semaphore begun = new Semaphore(0);
+        try (EventLoops loops = new EventLoops("turns", 4)) {
+            for (int i = 0; i < batches; i++) {
+                EventLoop loop = loops.next();
+                GroupId partition = new GroupId(1, i);
+                loop.execute(() -> turns.take(loop, partition, () -> 1, () -> {
+                    onOwnLoop.add(loop.inEventLoop());
+                    begun.release();
+                    return CompletableFuture.completedFuture(true);
+                }));
+            }
+            assertThat(begun.tryAcquire(batches, 1, TimeUnit.MINUTES)).isTrue();
+            loops.settle();
+        }
+        assertThat(onOwnLoop).hasSize(batches).containsOnly(true);
+    }
+
+    private GroupId partition(String name) {
+        return partitions.computeIfAbsent(name, key -> new GroupId(1, partitions.size()));
+    }
+
+    private void arrive(String name, int sends) {
+        for (int i = 0; i < sends; i++) {
+            turns.arrived(channel.eventLoop(), partition(name));
+        }
     }
 
     private void advance(int ms) {
@@ -123,6 +173,7 @@ class SendTurnsTest {
     }
 
     private void complete(String name) {
+        turns.acknowledging(partition(name));
         started.get(name).complete(null);
         channel.runPendingTasks();
     }
@@ -133,13 +184,12 @@ class SendTurnsTest {
         }
     }
 
-    private AtomicInteger take(String name, int sends) {
+    private void take(String name, int sends) {
         AtomicInteger queued = new AtomicInteger(sends);
-        turns.take(queued::get, () -> {
+        turns.take(channel.eventLoop(), partition(name), queued::get, () -> {
             queued.set(0);
             return start(name);
         });
-        return queued;
     }
 
     private CompletableFuture<Void> start(String name) {

@@ -1,5 +1,6 @@
 package io.raftmq.broker.replica.runtime;
 
+import io.netty.util.concurrent.EventExecutor;
 import static io.raftmq.broker.replica.runtime.ProposalRounds.CONCURRENCY;
 import static io.raftmq.broker.replica.runtime.ProposalRounds.MAX_LINGER_NANOS;
 import static io.raftmq.broker.replica.runtime.ProposalRounds.MAX_WAIT_NANOS;
@@ -18,7 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ProposalRoundsTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final ProposalRounds rounds = new ProposalRounds(channel.eventLoop());
+    private final EventExecutor loop = channel.eventLoop();
+    private final ProposalRounds rounds = new ProposalRounds();
     private final List<String> released = new ArrayList<>();
     private final Member a = () -> released.add("a");
     private final Member b = () -> released.add("b");
@@ -33,26 +35,26 @@ class ProposalRoundsTest {
         for (int turn = 0; turn < 3; turn++) {
             List<Round> inFlight = new ArrayList<>();
             for (int sender = 1; sender < CONCURRENCY; sender++) {
-                assertThat(rounds.admits(a, 1)).isTrue();
-                inFlight.add(rounds.proposed(1));
+                assertThat(rounds.admits(loop, a, 1)).isTrue();
+                inFlight.add(rounds.proposed(loop, 1));
             }
             pass(500_000);
-            inFlight.forEach(round -> round.cameBack(1));
+            inFlight.forEach(round -> round.cameBack(loop, 1));
         }
     }
 
     @Test
     void partitionsAreReleasedTogetherOnceTheAcknowledgedClientsHaveReturned() {
-        Round round = rounds.proposed(8);
-        assertThat(rounds.admits(a, 1)).isFalse();
+        Round round = rounds.proposed(loop, 8);
+        assertThat(rounds.admits(loop, a, 1)).isFalse();
         pass(1_000_000);
-        round.cameBack(8);
-        assertThat(rounds.admits(b, 3)).isFalse();
-        assertThat(rounds.admits(a, 3)).isFalse();
-        assertThat(rounds.admits(a, 3)).as("counted once").isFalse();
+        round.cameBack(loop, 8);
+        assertThat(rounds.admits(loop, b, 3)).isFalse();
+        assertThat(rounds.admits(loop, a, 3)).isFalse();
+        assertThat(rounds.admits(loop, a, 3)).as("counted once").isFalse();
         assertThat(released).isEmpty();
 
-        assertThat(rounds.admits(b, 4)).isFalse();
+        assertThat(rounds.admits(loop, b, 4)).isFalse();
         assertThat(released).containsExactly("a", "b");
         pass(MAX_WAIT_NANOS);
         assertThat(released).hasSize(2);
@@ -61,41 +63,51 @@ class ProposalRoundsTest {
     @ParameterizedTest
     @CsvSource({"300000, 300000", "5000000, 2000000"})
     void theLingerFollowsTheRoundsDurationUpToALimit(long took, long lingers) {
-        Round round = rounds.proposed(8);
+        Round round = rounds.proposed(loop, 8);
         pass(took);
-        round.cameBack(8);
-        assertThat(rounds.admits(a, 1)).isFalse();
+        round.cameBack(loop, 8);
+        assertThat(rounds.admits(loop, a, 1)).isFalse();
         assertReleasedAfter(lingers);
     }
 
     @Test
     void aLingerThatNobodyJoinsEnds() {
-        Round round = rounds.proposed(8);
+        Round round = rounds.proposed(loop, 8);
         pass(1_000_000);
-        round.cameBack(8);
+        round.cameBack(loop, 8);
         pass(1_000_000);
-        assertThat(rounds.admits(a, 1)).isTrue();
+        assertThat(rounds.admits(loop, a, 1)).isTrue();
     }
 
     @Test
     void aPartitionWithoutAQuorumDelaysTheOthersOnlyOnce() {
-        Round stuck = rounds.proposed(8);
-        assertThat(rounds.admits(a, 1)).isFalse();
+        Round stuck = rounds.proposed(loop, 8);
+        assertThat(rounds.admits(loop, a, 1)).isFalse();
         assertReleasedAfter(MAX_WAIT_NANOS);
-        assertThat(rounds.admits(b, 1)).isTrue();
+        assertThat(rounds.admits(loop, b, 1)).isTrue();
 
-        stuck.cameBack(8);
-        assertThat(rounds.admits(b, 1)).isTrue();
+        stuck.cameBack(loop, 8);
+        assertThat(rounds.admits(loop, b, 1)).isTrue();
     }
 
     @Test
     void aSlowPartitionDoesNotSetThePaceOfAFastOne() {
-        Round round = rounds.proposed(4);
-        rounds.proposed(4);
+        Round round = rounds.proposed(loop, 4);
+        rounds.proposed(loop, 4);
         pass(500_000);
-        round.cameBack(4);
-        assertThat(rounds.admits(a, 4)).isFalse();
+        round.cameBack(loop, 4);
+        assertThat(rounds.admits(loop, a, 4)).isFalse();
         assertReleasedAfter(MAX_LINGER_NANOS);
+    }
+
+    @Test
+    void partitionsOfAllLoopsShareARoundAndAStalledLoopHoldsUpNoOther() {
+        EventExecutor stalled = new EmbeddedChannel().eventLoop();
+        rounds.proposed(stalled, 8);
+        assertThat(rounds.admits(stalled, b, 1)).isFalse();
+        assertThat(rounds.admits(loop, a, 1)).isFalse();
+        pass(MAX_WAIT_NANOS);
+        assertThat(released).containsExactly("b", "a");
     }
 
     private void assertReleasedAfter(long nanos) {
