@@ -195,6 +195,10 @@ public final class Connection implements Caller {
         }
         if (channel.eventLoop().inEventLoop()) {
             channel.config().setAutoRead(read);
+            if (!read) {
+                // Another thread may have ended a request meanwhile, and found reading still on.
+                settleReading();
+            }
         } else {
             channel.eventLoop().execute(this::settleReading);
         }

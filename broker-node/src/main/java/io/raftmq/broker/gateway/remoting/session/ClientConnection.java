@@ -207,7 +207,10 @@ public final class ClientConnection {
 
     /** Ends a request that was counted with {@link #take}. */
     void finish(Command request, Command response, int bytes, ReservedMemory memory) {
-        if (!departure.finish(request) || request.isOneWay()) {
+        if (!loop().inEventLoop()) {
+            // Otherwise a stopping node could find the connection idle and close it before the response is written.
+            loop().execute(() -> finish(request, response, bytes, memory));
+        } else if (!departure.finish(request) || request.isOneWay()) {
             limits.forget(bytes);
             memory.close();
         } else if (response.body().length > SMALL_BODY && channel.bytesBeforeWritable() > MAX_UNSENT_BYTES) {
