@@ -61,11 +61,12 @@ final class ProposalPump implements ProposalRounds.Member {
     }
 
     @Override
-    public void release() {
+    public void release(ProposalRounds.Round round) {
         mailbox.execute(() -> {
             if (inFlight < MAX_IN_FLIGHT) {
                 proposeNext();
             }
+            round.started(loop, this);
         });
     }
 

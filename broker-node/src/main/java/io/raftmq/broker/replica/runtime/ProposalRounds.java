@@ -1,5 +1,6 @@
 package io.raftmq.broker.replica.runtime;
 
+import java.util.Objects;
 import java.util.HashMap;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
@@ -39,12 +40,16 @@ final class ProposalRounds {
 
     /** A partition that waits for the next round. */
     interface Member {
-        /** It may propose one entry now. Called on any event loop. */
-        void release();
+        /** It may propose one entry now, and must then call {@link Round#started}. Called on any event loop. */
+        void release(Round round);
     }
 
     /** Entries that are in flight together. */
     final class Round {
+        /** The released members whose loops have yet to propose, with their records. These count as in flight. */
+        private final Map<Member, Integer> starting = new HashMap<>(waiting);
+
+        private int startingRecords = waitingRecords;
         private int inFlight;
         private int peak;
         private long startNanos;
@@ -52,6 +57,17 @@ final class ProposalRounds {
 
         /** Once an entry has come back: until when slower ones are waited for. */
         private long overdueNanos;
+
+        /** A released member has proposed its entry, or had none. */
+        void started(EventExecutor loop, Member member) {
+            if (countStart(loop, this, member)) {
+                release(this);
+            }
+        }
+
+        private int records() {
+            return inFlight + startingRecords;
+        }
 
         /** An entry of this round was committed, or has failed. */
         void cameBack(EventExecutor loop, int records) {
@@ -61,7 +77,7 @@ final class ProposalRounds {
         }
 
         private long patience(long now) {
-            return anyCameBack && inFlight > 0 ? Math.min(MAX_WAIT_NANOS, overdueNanos - now) : MAX_WAIT_NANOS;
+            return anyCameBack && records() > 0 ? Math.min(MAX_WAIT_NANOS, overdueNanos - now) : MAX_WAIT_NANOS;
         }
     }
 
@@ -69,7 +85,7 @@ final class ProposalRounds {
     boolean admits(EventExecutor loop, Member member, int records) {
         Round ended;
         synchronized (this) {
-            if (waiting.isEmpty() && awaitedRecords == 0 && current.inFlight < CONCURRENCY) {
+            if (waiting.isEmpty() && awaitedRecords == 0 && current.records() < CONCURRENCY) {
                 return true;
             }
             Integer before = waiting.put(member, records);
@@ -87,13 +103,13 @@ final class ProposalRounds {
     /** Counts an entry that is being proposed, and returns the round that must be told when it comes back. */
     synchronized Round proposed(EventExecutor loop, int records) {
         Round round = current;
-        if (round.inFlight == 0) {
+        if (round.peak == 0 || round.records() == 0) {
             round.startNanos = now(loop);
             round.peak = 0;
             round.anyCameBack = false;
         }
         round.inFlight += records;
-        round.peak = Math.max(round.peak, round.inFlight);
+        round.peak = round.starting.isEmpty() ? Math.max(round.peak, round.inFlight) : round.peak + records;
         return round;
     }
 
@@ -105,20 +121,35 @@ final class ProposalRounds {
         }
         long now = now(loop);
         long took = now - round.startNanos;
-        if (round.inFlight == 0) {
-            if (round.peak < CONCURRENCY) {
-                return !waiting.isEmpty();
-            }
-            // Not for all of them: some clients move on to a partition elsewhere.
-            awaitedRecords = waitingRecords + round.peak * 3 / 4;
-            releaseWithin(loop, Math.min(took, MAX_LINGER_NANOS));
-        } else if (!round.anyCameBack) {
+        if (round.records() == 0) {
+            return finish(loop);
+        }
+        if (!round.anyCameBack) {
             round.anyCameBack = true;
             round.overdueNanos = now + Math.max(took, MAX_LINGER_NANOS);
             if (!waiting.isEmpty()) {
                 releaseWithin(loop, round.patience(now));
             }
         }
+        return false;
+    }
+
+    /** Returns whether the next round starts at once. */
+    private synchronized boolean countStart(EventExecutor loop, Round round, Member member) {
+        round.startingRecords -= Objects.requireNonNull(round.starting.remove(member));
+        // It may have asked again for the entry that it has now proposed.
+        waitingRecords -= Objects.requireNonNullElse(waiting.remove(member), 0);
+        return round == current && round.records() == 0 && finish(loop);
+    }
+
+    /** Nothing of the current round is in flight any more. Returns whether the next one starts at once. */
+    private boolean finish(EventExecutor loop) {
+        if (current.peak < CONCURRENCY) {
+            return !waiting.isEmpty();
+        }
+        // Not for all of them: some clients move on to a partition elsewhere.
+        awaitedRecords = waitingRecords + current.peak * 3 / 4;
+        releaseWithin(loop, Math.min(now(loop) - current.startNanos, MAX_LINGER_NANOS));
         return false;
     }
 
@@ -137,6 +168,7 @@ final class ProposalRounds {
 
     /** Starts the next round, unless another loop just has. Entries that are still in flight hold up nothing from now on. */
     private void release(Round ended) {
+        Round next;
         List<Member> released;
         List<Deadline> obsolete;
         synchronized (this) {
@@ -146,14 +178,15 @@ final class ProposalRounds {
             obsolete = List.copyOf(deadlines.values());
             deadlines.clear();
             released = List.copyOf(waiting.keySet());
+            next = new Round();
             waiting.clear();
             waitingRecords = 0;
             awaitedRecords = 0;
-            current = new Round();
+            current = next;
         }
         // Outside the lock, since waking another loop takes a system call.
         obsolete.forEach(deadline -> deadline.timer().cancel(false));
-        released.forEach(Member::release);
+        released.forEach(member -> member.release(next));
     }
 
     private static long now(EventExecutor loop) {

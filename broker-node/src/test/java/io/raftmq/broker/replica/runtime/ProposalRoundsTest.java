@@ -22,8 +22,8 @@ class ProposalRoundsTest {
     private final EventExecutor loop = channel.eventLoop();
     private final ProposalRounds rounds = new ProposalRounds();
     private final List<String> released = new ArrayList<>();
-    private final Member a = () -> released.add("a");
-    private final Member b = () -> released.add("b");
+    private final Member a = round -> released.add("a");
+    private final Member b = round -> released.add("b");
 
     @BeforeEach
     void freezeTime() {
@@ -108,6 +108,19 @@ class ProposalRoundsTest {
         assertThat(rounds.admits(loop, a, 1)).isFalse();
         pass(MAX_WAIT_NANOS);
         assertThat(released).containsExactly("b", "a");
+    }
+
+    @Test
+    void aReleasedEntryCountsAsInFlightUntilItsLoopHasRun() {
+        List<Round> next = new ArrayList<>();
+        Member slow = next::add;
+        rounds.proposed(loop, 8);
+        assertThat(rounds.admits(loop, slow, 8)).isFalse();
+        pass(MAX_WAIT_NANOS);
+        assertThat(rounds.admits(loop, a, 1)).isFalse();
+
+        next.get(0).started(loop, slow);
+        assertThat(released).as("it had nothing to propose").containsExactly("a");
     }
 
     private void assertReleasedAfter(long nanos) {
