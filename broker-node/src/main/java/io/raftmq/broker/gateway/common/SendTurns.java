@@ -1,7 +1,7 @@
 package io.raftmq.broker.gateway.common;
 
-import io.raftmq.store.GroupId;
 import io.netty.util.concurrent.EventExecutor;
+import io.raftmq.store.GroupId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +40,8 @@ final class SendTurns {
         /** The value of {@link #queued} for other loops, while it waits. */
         int size;
         /** Starts it when it is overdue. */
-        @Nullable Future<?> timer;
+        @Nullable
+        Future<?> timer;
         /** The node's new sends since its batch was stored. */
         int arrivals;
         /** The number of arrivals that ends its linger; 0 until it lingers. */
@@ -115,7 +116,8 @@ final class SendTurns {
         int sends = before - turn.queued.getAsInt();
         var unused = batch.whenCompleteAsync(
                 (result, thrown) -> {
-                    if (thrown != null || !linger(turn, sends, turn.loop.ticker().nanoTime() - startNanos)) {
+                    if (thrown != null
+                            || !linger(turn, sends, turn.loop.ticker().nanoTime() - startNanos)) {
                         end(turn);
                     }
                 },

@@ -11,15 +11,16 @@ import java.util.concurrent.TimeUnit;
 /** Where partitions live: each on one of the node's event loops. What must wait for the disk waits beside them. */
 public final class PartitionLoops implements AutoCloseable {
     private static final int BESIDE = 2;
+    private static final int MAX_BESIDE = 8;
     private static final long STOP_SECONDS = 5;
 
     private final EventLoops loops;
     private final LoopPlacement<EventExecutor> placement;
     private final ProposalRounds rounds = new ProposalRounds();
     /** Takes one task of each partition at most, which does nothing else meanwhile. */
-    private final ThreadPoolExecutor waiting = few("partition-waits");
+    private final ThreadPoolExecutor waiting;
     /** Apart from these: a node whose disk is full must be able to hand its partitions over. */
-    private final ThreadPoolExecutor handovers = few("partition-handover");
+    private final ThreadPoolExecutor handovers = few("partition-handover", BESIDE);
 
     /**
      * Its threads are there from the beginning: a partition whose state could not be written or loaded for want of a thread would
@@ -30,14 +31,17 @@ public final class PartitionLoops implements AutoCloseable {
     public PartitionLoops(EventLoops loops) {
         this.loops = loops;
         this.placement = new LoopPlacement<>(loops.all());
+        waiting = few(
+                "partition-waits",
+                Math.max(BESIDE, Math.min(MAX_BESIDE, loops.all().size())));
         waiting.allowCoreThreadTimeOut(false);
         waiting.prestartAllCoreThreads();
     }
 
-    private static ThreadPoolExecutor few(String name) {
+    private static ThreadPoolExecutor few(String name, int count) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                BESIDE,
-                BESIDE,
+                count,
+                count,
                 STOP_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),

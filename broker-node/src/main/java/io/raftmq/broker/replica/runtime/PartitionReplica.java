@@ -204,7 +204,7 @@ final class PartitionReplica {
                 in,
                 this::proposalFailed,
                 services.loops().rounds(),
- loop,
+                loop,
                 mailbox::submit);
         lastPump = pump;
         leading = new LeaderContext(in, machine, pump, clock, polls, services, notLeader, this::whileLeading);

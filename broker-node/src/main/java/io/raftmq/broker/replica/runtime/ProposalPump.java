@@ -32,7 +32,12 @@ final class ProposalPump implements ProposalRounds.Member {
     }
 
     ProposalPump(
-            PartitionLeader leader, RaftGroup group, FailureSink failures, ProposalRounds rounds, EventExecutor loop, Executor mailbox) {
+            PartitionLeader leader,
+            RaftGroup group,
+            FailureSink failures,
+            ProposalRounds rounds,
+            EventExecutor loop,
+            Executor mailbox) {
         this.leader = leader;
         this.group = group;
         this.failures = failures;

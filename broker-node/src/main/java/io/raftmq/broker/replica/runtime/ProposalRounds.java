@@ -1,12 +1,12 @@
 package io.raftmq.broker.replica.runtime;
 
-import java.util.Objects;
-import java.util.HashMap;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -85,8 +85,8 @@ final class Forwarder {
             Endpoint to, int link, Request<T> request, ForwardRequest header) {
         ForwardExpiry expiry = expiries.computeIfAbsent(to, node -> new ForwardExpiry());
         ForwardRequest stamped = expiry.stamp(header, ForwardExpiry.clockMs());
-        CompletableFuture<Response<T>> sent = links.forward(
-                to.host(), to.port(), link, request.api(), stamped, request.payload(), request.timeout());
+        CompletableFuture<Response<T>> sent =
+                links.forward(to.host(), to.port(), link, request.api(), stamped, request.payload(), request.timeout());
         var unused = sent.whenComplete((response, thrown) -> {
             if (thrown == null) {
                 expiry.served(stamped, ForwardExpiry.clockMs());

@@ -1,12 +1,12 @@
 package io.raftmq.broker.replica.runtime;
 
-import io.netty.util.concurrent.EventExecutor;
 import static io.raftmq.broker.replica.runtime.ProposalRounds.CONCURRENCY;
 import static io.raftmq.broker.replica.runtime.ProposalRounds.MAX_LINGER_NANOS;
 import static io.raftmq.broker.replica.runtime.ProposalRounds.MAX_WAIT_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.replica.runtime.ProposalRounds.Member;
 import io.raftmq.broker.replica.runtime.ProposalRounds.Round;
 import java.util.ArrayList;
