@@ -1,5 +1,6 @@
 package io.raftmq.store;
 
+import java.util.function.ObjIntConsumer;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -78,6 +79,14 @@ public interface RaftGroup {
      * @throws EntryGoneException if the index is not in the log
      */
     Optional<LentPayload> borrow(long index);
+
+    /**
+     * Reads many small entries without waiting for the disk once for each. Blocks. Skips those for which the caller should use
+     * {@link #borrow} or {@link #slice}, because that is cheaper or has an error to report.
+     *
+     * @param sink gets a verified payload, which is valid only during the call, and the entry's position in {@code indexes}
+     */
+    default void readTogether(long[] indexes, ObjIntConsumer<ByteBuffer> sink) {}
 
     /**
      * Returns an entry's payload, read-only, if it was appended recently and is still cached in memory. Does no disk

@@ -40,7 +40,7 @@ public record NodeSizing(
                 cache > 0 ? cache : Math.max(64 * MIB, spare / 8),
                 settings.applyAsLong(Setting.STATE_WRITE_BUFFER_BYTES),
                 threads(settings.applyAsLong(Setting.STATE_JOBS), machine.cores() / 4, 8),
-                threads(settings.applyAsLong(Setting.NODE_READERS), machine.cores(), 64),
+                threads(settings.applyAsLong(Setting.NODE_READERS), Math.max(8, machine.cores()), 64),
                 threads(settings.applyAsLong(Setting.NODE_WORKERS), machine.cores() / 2, 32));
     }
 

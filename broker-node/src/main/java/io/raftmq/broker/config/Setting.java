@@ -36,7 +36,8 @@ public enum Setting {
             "0",
             0,
             1024,
-            "Number of threads that read messages from the disk. 0: one for each core, from 2 to 64."),
+            "Number of threads that read messages from the disk. A quarter of them is reserved for messages of"
+ + " the last five seconds. 0: one for each core, from 8 to 64."),
     NODE_WORKERS(
             "node.workers",
             ValueKind.INTEGER,
@@ -552,13 +553,14 @@ public enum Setting {
     CATCH_UP_CPU_PERCENT(
             "catch-up.cpu.percent",
             ValueKind.INTEGER,
-            "70",
-            1,
+            "0",
+            0,
             100,
             "While producers are sending, catch-up reads (unfiltered reads of old messages by offset;"
                     + " not shared groups) are throttled when CPU usage, including I/O wait, exceeds this"
                     + " percentage. The delay is at most a quarter of the time in which the same number of"
-                    + " messages is produced. 100: no throttling."),
+                    + " messages is produced. 0: they are throttled when they slow sends down, whatever the CPU usage."
+ + " 100: no throttling."),
     PARTITION_PARKED_POLLS(
             "partition.parked-polls",
             ValueKind.INTEGER,

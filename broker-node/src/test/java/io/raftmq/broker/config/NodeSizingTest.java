@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NodeSizingTest {
     @ParameterizedTest
     @CsvSource({
-        "1, 1536, 512, 64, 2, 2, 2",
+        "1, 1536, 512, 64, 2, 8, 2",
         "32, 65536, 8192, 1024, 8, 32, 16",
         "8, 9216, 8192, 64, 2, 8, 4",
         "256, 65536, 512, 64, 8, 64, 32"

@@ -1,5 +1,7 @@
 package io.raftmq.store.commitlog;
 
+import java.util.function.ObjIntConsumer;
+import java.nio.ByteBuffer;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.LentPayload;
@@ -166,6 +168,11 @@ public final class GroupView implements GroupLog {
     @Override
     public LogSlice slice(long entry) {
         return reader.slice(index, entry);
+    }
+
+    @Override
+    public void readTogether(long[] indexes, ObjIntConsumer<ByteBuffer> sink) {
+        reader.readTogether(index, indexes, sink);
     }
 
     @Override

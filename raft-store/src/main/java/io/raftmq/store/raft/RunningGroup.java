@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import java.util.function.ObjIntConsumer;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -303,6 +304,16 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     private boolean transferToHolder(PeerAddress to, long index) {
         return inAction() && successors.transferToHolder(to, index);
+    }
+
+    @Override
+    public void readTogether(long[] indexes, ObjIntConsumer<ByteBuffer> sink) {
+        long first = firstIndex();
+        log.readTogether(indexes, (payload, number) -> {
+            if (indexes[number] >= first && !Tombstone.is(payload)) {
+                sink.accept(payload, number);
+            }
+        });
     }
 
     @Override

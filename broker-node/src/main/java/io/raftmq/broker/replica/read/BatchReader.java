@@ -38,33 +38,29 @@ import org.slf4j.LoggerFactory;
 public final class BatchReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BatchReader.class);
     private static final int QUEUE = 8_192;
+    private static final int NEAR_TAIL_MS = 5_000;
     private static final int RETRY_MS = 20;
     private static final int RETRY_DAMAGED_MS = 1_000;
     private static final String MOVED = "a batch was moved while it was being read";
     private static final String TOO_MANY_READS = "too many reads are waiting for the disk; retry later";
 
-    private final ThreadPoolExecutor threads;
+    private final ReaderPool threads;
     private final BrokerCounters counters;
 
     public BatchReader(int threadCount, BrokerCounters counters) {
         this.counters = counters;
-        this.threads = new ThreadPoolExecutor(
-                threadCount,
-                threadCount,
-                0,
-                TimeUnit.SECONDS,
-                new java.util.concurrent.ArrayBlockingQueue<>(QUEUE),
-                new io.netty.util.concurrent.DefaultThreadFactory("entry-reader", true));
+        this.threads = new ReaderPool(threadCount, QUEUE);
     }
 
     /**
      * Sends header and parcels, or fails the call. Returns at once.
      *
      * @param header for a payload that has one part for each parcel; asked on any thread
+     * @param nowMs the partition's time
      * @param unsent runs if the parcels were not sent
      */
     public void send(
-            Call call, Function<Payload, MessageLite> header, List<Parcel> parcels, RaftGroup group, Runnable unsent) {
+            Call call, Function<Payload, MessageLite> header, List<Parcel> parcels, RaftGroup group, long nowMs, Runnable unsent) {
         if (parcels.isEmpty()) {
             call.answer(header.apply(Payload.EMPTY));
             return;
@@ -83,7 +79,7 @@ public final class BatchReader implements AutoCloseable {
             return;
         }
         try {
-            threads.execute(() -> read(call, header, parcels, group, mayCopy, unsent));
+            threads.execute(isNearTail(parcels.get(0).batch(), nowMs), () -> read(call, header, parcels, group, mayCopy, unsent));
         } catch (RejectedExecutionException e) {
             unsent.run();
             call.fail(Failures.of(ErrorCode.BUSY, TOO_MANY_READS, RETRY_MS));
@@ -94,12 +90,16 @@ public final class BatchReader implements AutoCloseable {
      * Applies a filter to a stretch of the queue. Returns at once; {@code then} runs on a reader's thread, or, when too many
      * reads wait already, on the caller's.
      */
-    public void sift(List<QueueEntry> entries, RaftGroup group, Filter filter, Consumer<Sifted> then) {
+    public void sift(List<QueueEntry> entries, RaftGroup group, long nowMs, Filter filter, Consumer<Sifted> then) {
         try {
-            threads.execute(() -> then.accept(sifted(entries, group, filter)));
+            threads.execute(entries.isEmpty() || isNearTail(entries.get(0), nowMs), () -> then.accept(sifted(entries, group, filter)));
         } catch (RejectedExecutionException e) {
             then.accept(new Sifted(List.of(), Failures.of(ErrorCode.BUSY, TOO_MANY_READS, RETRY_MS)));
         }
+    }
+
+    private static boolean isNearTail(QueueEntry batch, long nowMs) {
+        return nowMs - batch.storeTimeMs() < NEAR_TAIL_MS;
     }
 
     /** What filters have done on this node. */
@@ -111,9 +111,7 @@ public final class BatchReader implements AutoCloseable {
         BatchSieve sieve = new BatchSieve(group, filter, counters.filters());
         List<BitSet> passing = new ArrayList<>(entries.size());
         try {
-            for (QueueEntry entry : entries) {
-                passing.add(sieve.passing(entry));
-            }
+            sieve.addPassing(entries, passing);
             return new Sifted(passing, null);
         } catch (IOException | RuntimeException | OutOfDirectMemoryError e) {
             boolean moved = e instanceof EntryGoneException
@@ -180,7 +178,7 @@ public final class BatchReader implements AutoCloseable {
      */
     public void read(RaftGroup group, List<Body> bodies, Consumer<List<ByteBuffer>> then, Runnable failed) {
         try {
-            threads.execute(() -> {
+            threads.execute(false, () -> {
                 List<ByteBuffer> batches = new ArrayList<>(bodies.size());
                 try {
                     for (Body body : bodies) {
@@ -200,13 +198,6 @@ public final class BatchReader implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
-        try {
-            if (!threads.awaitTermination(5, TimeUnit.SECONDS)) {
-                LOG.warn("batch readers did not stop in time");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        threads.close();
     }
 }

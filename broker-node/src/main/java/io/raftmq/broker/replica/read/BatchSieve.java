@@ -1,5 +1,6 @@
 package io.raftmq.broker.replica.read;
 
+import java.util.List;
 import io.netty.buffer.ByteBuf;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.Properties;
@@ -26,36 +27,63 @@ final class BatchSieve {
         this.counters = counters;
     }
 
-    /** The messages that pass, counted from the entry's first. One that cannot be read passes nowhere. */
-    BitSet passing(QueueEntry entry) throws IOException {
+    /** Adds the result for each batch in order, up to the first that throws. */
+    void addPassing(List<QueueEntry> entries, List<BitSet> results) throws IOException {
         long startNanos = System.nanoTime();
-        BitSet passing = new BitSet(entry.count());
-        ByteBuffer recent = EntryParts.recent(entry, group);
-        try {
-            if (LostBatches.isKnown(entry, group)) {
-                return passing;
-            } else if (recent != null) {
-                sift(entry, recent, passing);
-            } else {
-                siftStored(entry, passing);
-            }
-        } catch (MalformedException | EntryLostException e) {
-            counters.unreadable.increment();
+        int stored = entries.size();
+        while (stored > 0 && EntryParts.recent(entries.get(stored - 1), group) != null) {
+            stored--;
         }
-        counters.examined.add(entry.count());
-        counters.passed.add(passing.cardinality());
+        BitSet[] gathered = new BitSet[entries.size()];
+        SmallBatches.read(entries.subList(0, stored), group, (batch, i) -> {
+            if (EntryParts.isIntact(batch)) {
+                gathered[i] = passing(entries.get(i), batch);
+            }
+        });
+        for (int i = 0; i < gathered.length; i++) {
+            results.add(gathered[i] != null ? gathered[i] : passing(entries.get(i)));
+        }
         counters.nanos.add(System.nanoTime() - startNanos);
-        return passing;
     }
 
-    private void siftStored(QueueEntry entry, BitSet passing) throws IOException, MalformedException {
-        // What does not pass reaches no consumer, who would find the damage.
-        ByteBuf bytes = EntryParts.intactCopy(entry, group);
+    /** The messages that pass, counted from the entry's first. One that cannot be read passes nowhere. */
+    private BitSet passing(QueueEntry entry) throws IOException {
+        if (LostBatches.isKnown(entry, group)) {
+            return new BitSet();
+        }
+        ByteBuffer recent = EntryParts.recent(entry, group);
+        if (recent != null) {
+            return passing(entry, recent);
+        }
+        ByteBuf bytes;
         try {
-            sift(entry, bytes.nioBuffer(), passing);
+            // What does not pass reaches no consumer, who would find the damage.
+            bytes = EntryParts.intactCopy(entry, group);
+        } catch (EntryLostException e) {
+            counters.unreadable.increment();
+            return counted(entry, new BitSet());
+        }
+        try {
+            return passing(entry, bytes.nioBuffer());
         } finally {
             bytes.release();
         }
+    }
+
+    private BitSet passing(QueueEntry entry, ByteBuffer batch) {
+        BitSet passing = new BitSet(entry.count());
+        try {
+            sift(entry, batch, passing);
+        } catch (MalformedException e) {
+            counters.unreadable.increment();
+        }
+        return counted(entry, passing);
+    }
+
+    private BitSet counted(QueueEntry entry, BitSet passing) {
+        counters.examined.add(entry.count());
+        counters.passed.add(passing.cardinality());
+        return passing;
     }
 
     private void sift(QueueEntry entry, ByteBuffer batch, BitSet passing) throws MalformedException {

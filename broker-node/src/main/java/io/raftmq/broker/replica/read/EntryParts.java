@@ -1,5 +1,6 @@
 package io.raftmq.broker.replica.read;
 
+import io.netty.util.ReferenceCountUtil;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The bytes of batches. Those that memory still has are taken from there, and so are those whose entry the log lends. Of the
  * others in one log entry, one close behind the other, large ones go from file to socket; of small ones, whose system calls
  * would cost more than their copying, the stretch that holds them is read at once. Of a {@link Parcel} that names
- * its messages, only those go.
+ * its messages, only those go. Small entries are first tried together ({@link SmallBatches}).
  */
 final class EntryParts {
     /** A batch of this size or more has a transfer of its own. */
@@ -81,6 +82,41 @@ final class EntryParts {
      * @param mayCopy asked anew for each read; false: each batch goes whole, by a transfer of its own, and takes no memory until it leaves
      */
     static void addStored(List<Parcel> parcels, RaftGroup group, List<ReferenceCounted> parts, BooleanSupplier mayCopy)
+            throws IOException {
+        ByteBuf[] gathered = new ByteBuf[parcels.size()];
+        try {
+            // Without copies, this still brings the batches into the page cache together.
+            SmallBatches.read(parcels.stream().map(Parcel::batch).toList(), group, (batch, i) -> {
+                if (mayCopy.getAsBoolean() && (parcels.get(i).slots() == null || isIntact(batch))) {
+                    gathered[i] = excerptOrCopy(parcels.get(i), batch);
+                }
+            });
+            int next = 0;
+            for (int i = 0; i < gathered.length; i++) {
+                if (gathered[i] != null) {
+                    if (next < i) {
+                        addSingly(parcels.subList(next, i), group, parts, mayCopy);
+                    }
+                    parts.add(gathered[i].retain());
+                    next = i + 1;
+                }
+            }
+            addSingly(parcels.subList(next, parcels.size()), group, parts, mayCopy);
+        } finally {
+            for (ByteBuf part : gathered) {
+                ReferenceCountUtil.release(part);
+            }
+        }
+    }
+
+    private static ByteBuf excerptOrCopy(Parcel parcel, ByteBuffer batch) {
+        ByteBuf excerpt = parcel.excerpt(batch.duplicate());
+        return excerpt != null
+                ? excerpt
+                : PooledByteBufAllocator.DEFAULT.directBuffer(batch.remaining()).writeBytes(batch);
+    }
+
+    private static void addSingly(List<Parcel> parcels, RaftGroup group, List<ReferenceCounted> parts, BooleanSupplier mayCopy)
             throws IOException {
         List<QueueEntry> stretch = new ArrayList<>();
         for (Parcel parcel : parcels) {

@@ -359,7 +359,7 @@ public final class LeaderContext {
      * only where it is named first; continues on a reader's thread.
      */
     public void answerWithBatches(Call call, MessageLite header, List<QueueEntry> batches) {
-        services.reader().send(call, payload -> header, distinct(batches), group, () -> {});
+        services.reader().send(call, payload -> header, distinct(batches), group, nowMs(), () -> {});
     }
 
     /**
@@ -376,7 +376,7 @@ public final class LeaderContext {
             QueueEntry batch = machine.messages().located(portion.batch());
             parcels.add(portion.isWorthAnExcerpt() ? Parcel.part(batch, portion.slots(), taken) : Parcel.whole(batch));
         }
-        services.reader().send(call, header, parcels, group, unsent);
+        services.reader().send(call, header, parcels, group, nowMs(), unsent);
     }
 
     /** Whether the batch is known to have been in an entry that was given up. Responses leave it out. */
@@ -420,7 +420,7 @@ public final class LeaderContext {
     public void sift(List<QueueEntry> entries, Filter filter, Consumer<Sifted> then) {
         List<QueueEntry> located = new ArrayList<>(entries.size());
         entries.forEach(entry -> located.add(machine.messages().located(entry)));
-        services.reader().sift(located, group, filter, then);
+        services.reader().sift(located, group, nowMs(), filter, then);
     }
 
     /** What filters say of messages that shared groups have yet to be given. */

@@ -1,21 +1,24 @@
 package io.raftmq.broker.request.quota;
 
+import io.raftmq.store.Durations;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * How fast readers of old messages go while others send. Reading on as fast as they can, they would take every processor to the
- * last, and each send would wait for one at every step of its way. So each of them pauses between two answers, for so long that
- * the processors keep some time to themselves: the pace rises while they are less busy than they may be, and falls while they are
- * busier. The pace is the node's, and those who pause share it: senders feel the sum, whether it is one reader's or a hundred's.
+ * How fast readers of old messages go while others send. At full speed they would make each send wait for a core or the disk, so
+ * they pause between responses. The pace rises until sends slow down ({@link SendSlowdown}), or until the CPU usage reaches a limit
+ * if one is set. It is the node's, and the readers share it: senders feel the sum, whether it is one reader's or a hundred's.
  * Nobody is held back when nobody sends, and nobody for longer than a quarter of the time in which as many messages come to
  * the partition: who is not faster than they would never catch up. Thread-safe.
  */
 public final class CatchUpPace {
     /** With 100 nobody is held back. */
     public static final int OFF = 100;
+
+    /** Instead of a CPU limit, the latency of sends sets the pace. */
+    public static final int BY_LATENCY = 0;
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SENDING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -38,19 +41,25 @@ public final class CatchUpPace {
     private final LongSupplier monotonicNanos;
     private final AtomicLong lookedNanos;
     private final HeldReaders held = new HeldReaders();
+    private final SendSlowdown slowdown;
+    private long sampledNanos;
+    private volatile long readNanos;
     private volatile long sentNanos;
     private volatile double bytesPerSecond = SLOWEST;
 
     /**
-     * @param maxPercent how busy readers of old messages may make the processors, {@link #OFF} = as they like
+     * @param maxPercent how busy readers of old messages may make the processors, or {@link #OFF} or {@link #BY_LATENCY}
      * @param processorLoad see {@link ProcessorLoad}
      */
-    public CatchUpPace(int maxPercent, DoubleSupplier processorLoad, LongSupplier monotonicNanos) {
+    public CatchUpPace(int maxPercent, DoubleSupplier processorLoad, Durations sends, LongSupplier monotonicNanos) {
         this.busyEnough = maxPercent / 100.0;
+        this.slowdown = new SendSlowdown(sends);
         this.processorLoad = processorLoad;
         this.monotonicNanos = monotonicNanos;
         long now = monotonicNanos.getAsLong();
         this.lookedNanos = new AtomicLong(now - FORGET_NANOS - 1);
+        this.sampledNanos = now;
+        this.readNanos = now - FORGET_NANOS;
         this.sentNanos = now - SENDING_NANOS;
     }
 
@@ -64,6 +73,14 @@ public final class CatchUpPace {
         long now = monotonicNanos.getAsLong();
         if (now - sentNanos > SENDING_NANOS / 10) {
             sentNanos = now;
+            sampleIfAlone(now);
+        }
+    }
+
+    private synchronized void sampleIfAlone(long now) {
+        if (now - sampledNanos >= LOOK_NANOS && now - readNanos > SENDING_NANOS && held.count(now) == 0) {
+            sampledNanos = now;
+            slowdown.sampleAlone();
         }
     }
 
@@ -74,18 +91,19 @@ public final class CatchUpPace {
      */
     public long pauseNanos(int messages, long bytes, double arrivingPerSecond) {
         long now = monotonicNanos.getAsLong();
+        readNanos = now;
         if (busyEnough >= 1 || now - sentNanos >= SENDING_NANOS) {
             return 0;
         }
         int readers = held.count(now) + 1;
         long looked = lookedNanos.get();
         if (now - looked >= LOOK_NANOS && lookedNanos.compareAndSet(looked, now)) {
-            double load = processorLoad.getAsDouble();
+            double factor = nextFactor();
             if (now - looked > FORGET_NANOS) {
                 bytesPerSecond = SLOWEST;
                 return 0;
             }
-            adapt(load, readers);
+            bytesPerSecond = Math.max(SLOWEST, Math.min(FASTEST * readers, bytesPerSecond * factor));
         }
         double share = bytesPerSecond / readers;
         if (share >= FASTEST) {
@@ -103,8 +121,12 @@ public final class CatchUpPace {
         }
     }
 
-    private void adapt(double load, int readers) {
-        double pace = bytesPerSecond * Math.exp(GAIN * (busyEnough - load));
-        bytesPerSecond = Math.max(SLOWEST, Math.min(FASTEST * readers, pace));
+    private double nextFactor() {
+        if (busyEnough > BY_LATENCY) {
+            return Math.exp(GAIN * (busyEnough - processorLoad.getAsDouble()));
+        }
+        synchronized (this) {
+            return slowdown.sampleBesideReaders(bytesPerSecond <= SLOWEST);
+        }
     }
 }

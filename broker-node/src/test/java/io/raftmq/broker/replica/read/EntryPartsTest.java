@@ -43,6 +43,32 @@ class EntryPartsTest {
     }
 
     @Test
+    void smallEntriesAreReadTogetherAndKeepTheirOrderWithOthers() throws IOException {
+        group.small.put(7L, US_ASCII.encode("..a.bb"));
+        group.lendable.put(8L, ByteBuffer.allocateDirect(LARGE));
+        group.small.put(9L, US_ASCII.encode(".ccc"));
+        List<ReferenceCounted> parts = new ArrayList<>();
+
+        EntryParts.addStored(whole(batch(7, 2, 1), batch(7, 4, 2), batch(8, 0, LARGE), batch(9, 1, 3)), group, parts, () -> true);
+
+        assertThat(parts).extracting(part -> ((ByteBuf) part).toString(US_ASCII)).containsExactly("a", "bb", "\0".repeat(LARGE), "ccc");
+        parts.forEach(part -> assertThat(part.release()).isTrue());
+    }
+
+    @Test
+    void smallEntriesAreNotCopiedWithoutMemoryOrBeyondTheirEnd() {
+        group.small.put(7L, US_ASCII.encode("aa"));
+        group.small.put(8L, US_ASCII.encode("bb"));
+        List<ReferenceCounted> parts = new ArrayList<>();
+
+        assertThatThrownBy(() -> EntryParts.addStored(whole(batch(7, 0, 2), batch(8, 0, 2)), group, parts, () -> false))
+                .isInstanceOf(EntryGoneException.class);
+        assertThatThrownBy(() -> EntryParts.addStored(whole(batch(7, 1, 2), batch(8, 0, 2)), group, parts, () -> true))
+                .isInstanceOf(EntryGoneException.class);
+        assertThat(parts).isEmpty();
+    }
+
+    @Test
     void eachBatchIsTheBytesThatTheQueueNames() {
         inMemory(7, "head first second tail");
         inMemory(8, "third");

@@ -1,5 +1,6 @@
 package io.raftmq.broker.replica.runtime;
 
+import java.util.function.ObjIntConsumer;
 import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
@@ -40,6 +41,7 @@ public final class FakeGroup implements RaftGroup {
 
     /** Payloads of entries that the log lends, by their index; one that is given back is gone from here. */
     public final Map<Long, ByteBuffer> lendable = new HashMap<>();
+    public final Map<Long, ByteBuffer> small = new HashMap<>();
 
     public Membership membership = new Membership(Set.of(SELF), Set.of());
     public boolean membershipSettled = true;
@@ -133,6 +135,16 @@ public final class FakeGroup implements RaftGroup {
     @Override
     public LogSlice slice(long index) {
         throw new EntryGoneException("planted");
+    }
+
+    @Override
+    public void readTogether(long[] indexes, ObjIntConsumer<ByteBuffer> sink) {
+        for (int i = 0; i < indexes.length; i++) {
+            ByteBuffer payload = small.get(indexes[i]);
+            if (payload != null) {
+                sink.accept(payload.duplicate(), i);
+            }
+        }
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.raftmq.broker.request.quota;
 
+import io.raftmq.store.Durations;
+import java.util.function.DoubleUnaryOperator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
@@ -8,11 +10,13 @@ import org.junit.jupiter.api.Test;
 class CatchUpPaceTest {
     private static final int MESSAGES = 1_000;
     private static final long BYTES = 1 << 20;
+    private static final double UNTHROTTLED = 200;
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private long now = 5;
     private double load = 0.5;
-    private final CatchUpPace pace = new CatchUpPace(75, () -> load, () -> now);
+    private final Durations sends = new Durations();
+    private final CatchUpPace pace = new CatchUpPace(75, () -> load, sends, () -> now);
 
     @Test
     void nobodyIsHeldBackWhenNobodySends() {
@@ -101,7 +105,7 @@ class CatchUpPaceTest {
 
     @Test
     void itCanBeTurnedOff() {
-        CatchUpPace off = new CatchUpPace(CatchUpPace.OFF, () -> 1, () -> now);
+        CatchUpPace off = new CatchUpPace(CatchUpPace.OFF, () -> 1, sends, () -> now);
         off.sendCame();
         assertThat(off.pauseNanos(MESSAGES, BYTES, 0)).isZero();
     }
@@ -115,6 +119,71 @@ class CatchUpPaceTest {
             pause();
         }
         assertThat(pause()).isZero();
+    }
+
+    @Test
+    void busyProcessorsDoNotThrottleWhileSendsAreAsFastAsBefore() {
+        load = 1;
+        sendAlone(4);
+
+        assertThat(readBeside(50, rate -> 4)).isEqualTo(UNTHROTTLED);
+    }
+
+    @Test
+    void slowSendsThrottleOnIdleProcessors() {
+        load = 0;
+        sendAlone(4);
+
+        assertThat(readBeside(200, rate -> 4 + rate / 20)).as("at 6.5 ms").isBetween(48.0, 52.0);
+        assertThat(readBeside(10_000, rate -> 4 + rate / 20))
+                .as("the baseline does not creep up")
+                .isLessThan(65);
+    }
+
+    @Test
+    void aReaderThatCameBeforeTheSendsGetsABaselineAtTheSlowestPace() {
+        pace.limit(CatchUpPace.BY_LATENCY);
+
+        assertThat(readBeside(5, rate -> 4 + rate / 20)).isEqualTo(8);
+        assertThat(readBeside(200, rate -> 4 + rate / 20)).isBetween(48.0, 80.0);
+    }
+
+    @Test
+    void theBaselineFollowsTheProducersOwnLoad() {
+        sendAlone(4);
+
+        assertThat(readBeside(100, rate -> 40)).isEqualTo(UNTHROTTLED);
+        assertThat(readBeside(1_000, rate -> 4 + rate / 20)).isLessThan(65);
+    }
+
+    @Test
+    void sendsThatAreAllRefusedDoNotThrottle() {
+        sendAlone(4);
+        for (int look = 0; look < 100; look++) {
+            after(100);
+            pause();
+        }
+
+        assertThat(pause()).isZero();
+    }
+
+    private void sendAlone(int latencyMs) {
+        pace.limit(CatchUpPace.BY_LATENCY);
+        for (int look = 0; look < 20; look++) {
+            sends.add(latencyMs * MS);
+            after(100);
+        }
+    }
+
+    /** Returns the last read rate, in MiB/s. */
+    private double readBeside(int looks, DoubleUnaryOperator latencyMsAtRate) {
+        double rate = 0;
+        for (int look = 0; look < looks; look++) {
+            after(100);
+            rate = Math.min(UNTHROTTLED, 1e9 / pause());
+            sends.add((long) (latencyMsAtRate.applyAsDouble(rate) * MS));
+        }
+        return rate;
     }
 
     private void after(long millis) {

@@ -1,5 +1,7 @@
 package io.raftmq.store.commitlog.api;
 
+import java.util.function.ObjIntConsumer;
+import java.nio.ByteBuffer;
 import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import java.util.List;
@@ -59,6 +61,9 @@ public interface GroupLog {
 
     /** As {@link io.raftmq.store.RaftGroup#borrow}. */
     Optional<LentPayload> borrow(long index);
+
+    /** As {@link io.raftmq.store.RaftGroup#readTogether}. */
+    void readTogether(long[] indexes, ObjIntConsumer<ByteBuffer> sink);
 
     /** Lets go of all entries below {@code firstKept}. Logical; space comes back by whole segments. */
     void truncatePrefix(long firstKept);

@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog.disk;
 
+import java.util.List;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -19,7 +20,7 @@ public interface DiskFile extends AutoCloseable {
     int readPastTheCache(ByteBuffer into, long position) throws IOException;
 
     /** A hint: these bytes are read next, and not those behind them. */
-    default void willNeed(long position, int bytes) {}
+    default void willNeed(List<FileRange> ranges) {}
 
     /** Writes all that remains in {@code from}. */
     void write(ByteBuffer from, long position) throws IOException;

@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog.disk;
 
+import java.util.List;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import com.sun.jna.NativeLibrary;
@@ -46,11 +47,13 @@ final class FileCalls {
     private static native int posix_fadvise(int file, long offset, long length, int advice);
 
     /** Has the kernel begin to read just these bytes, where it can be asked. A read that misses them would read on beyond their end. */
-    static void willNeed(Path path, long offset, int length) {
+    static void willNeed(Path path, List<FileRange> ranges) {
         int file = opened(path, READ_ONLY);
         if (file >= 0) {
-            for (int done = 0; done < length; done += ADVISED_AT_ONCE) {
-                posix_fadvise(file, offset + done, Math.min(ADVISED_AT_ONCE, length - done), WILL_NEED);
+            for (FileRange range : ranges) {
+                for (long at = range.position(); at < range.end(); at += ADVISED_AT_ONCE) {
+                    posix_fadvise(file, at, Math.min(ADVISED_AT_ONCE, range.end() - at), WILL_NEED);
+                }
             }
             close(file);
         }

@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog.disk;
 
+import java.util.List;
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.EOFException;
 import java.io.IOException;
@@ -91,8 +92,8 @@ final class RealFile implements DiskFile {
     }
 
     @Override
-    public void willNeed(long position, int bytes) {
-        FileCalls.willNeed(path, position, bytes);
+    public void willNeed(List<FileRange> ranges) {
+        FileCalls.willNeed(path, ranges);
     }
 
     @Override

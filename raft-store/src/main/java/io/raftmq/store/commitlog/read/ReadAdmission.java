@@ -23,10 +23,13 @@ final class ReadAdmission {
     /** When the reads so far will have taken no more than their part of the time. */
     private long evenAtNanos;
 
+    private long lastEndNanos;
+
     ReadAdmission(LongSupplier monotonicNanos) {
         this.monotonicNanos = monotonicNanos;
         this.reads = new RecentPlaces(REMEMBERED_NANOS, monotonicNanos);
         this.evenAtNanos = monotonicNanos.getAsLong();
+        this.lastEndNanos = evenAtNanos;
     }
 
     /** Whether the cache is to have the record at that position of the log, which somebody wants. */
@@ -45,7 +48,10 @@ final class ReadAdmission {
     synchronized void readPast(long position, long sinceNanos) {
         reads.set(position, Math.min(MOST_READS, reads.times(position) + 1));
         long now = monotonicNanos.getAsLong();
-        long ahead = Math.max(evenAtNanos - now, sinceNanos - now) + PARTS * (now - sinceNanos);
+        // Reads overlap, and the time in which any is in flight counts once.
+        long took = Math.min(now - sinceNanos, now - lastEndNanos);
+        lastEndNanos = now;
+        long ahead = Math.max(evenAtNanos - now, -took) + PARTS * took;
         evenAtNanos = now + Math.min(ahead, 2 * SLACK_NANOS);
     }
 }

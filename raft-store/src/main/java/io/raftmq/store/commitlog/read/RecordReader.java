@@ -1,5 +1,8 @@
 package io.raftmq.store.commitlog.read;
 
+import java.util.function.ObjIntConsumer;
+import java.util.List;
+import io.raftmq.store.commitlog.disk.FileRange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.store.CorruptEntry;
@@ -71,7 +74,7 @@ public final class RecordReader {
 
     /** The entry's payload as it is on the disk; null if it cannot be found. */
     public @Nullable ByteBuffer unverified(GroupIndex index, long entry) {
-        return peek(index, entry, spot -> spot.read(RecordHeader.BYTES, spot.length));
+        return peek(index, entry, spot -> spot.read(RecordHeader.BYTES, spot.length()));
     }
 
     private <T> @Nullable T peek(GroupIndex index, long entry, Reading<T> reading) {
@@ -107,6 +110,11 @@ public final class RecordReader {
         }
     }
 
+    /** See {@link io.raftmq.store.RaftGroup#readTogether}. */
+    public void readTogether(GroupIndex index, long[] entries, ObjIntConsumer<ByteBuffer> sink) {
+        new GatheredRead(index, checked, sink).run(entries);
+    }
+
     public DirectReadStats directReads() {
         return direct.stats();
     }
@@ -114,15 +122,13 @@ public final class RecordReader {
     private @Nullable LentPayload lent(Spot spot) {
         Loan loan = checked.contains(spot.position())
                 ? null
-                : direct.read(spot.segment(), spot.offset, RecordHeader.BYTES + spot.length);
+                : direct.read(spot.segment(), spot.offset(), RecordHeader.BYTES + spot.length());
         if (loan == null) {
             return null;
         }
-        RecordHeader header = spot.headerIn(loan.bytes());
-        loan.narrow(RecordHeader.BYTES, spot.length);
-        if (header != null
-                && KindCode.kind(header.kind()) != null
-                && header.payloadCrc() == Checksums.of(loan.bytes())) {
+        ByteBuffer header = loan.bytes();
+        loan.narrow(RecordHeader.BYTES, spot.length());
+        if (spot.isIntact(header, loan.bytes())) {
             return loan;
         }
         loan.close();
@@ -130,15 +136,15 @@ public final class RecordReader {
     }
 
     private static @Nullable LogRecord record(Spot spot) throws IOException {
-        boolean small = spot.length <= READ_AT_ONCE;
-        ByteBuffer bytes = spot.read(0, RecordHeader.BYTES + (small ? spot.length : 0));
+        boolean small = spot.length() <= READ_AT_ONCE;
+        ByteBuffer bytes = spot.read(0, RecordHeader.BYTES + (small ? spot.length() : 0));
         RecordHeader header = spot.headerIn(bytes);
         LogRecord.Kind kind = header == null ? null : KindCode.kind(header.kind());
         if (header == null || kind == null) {
             return null;
         }
         ByteBuffer payload =
-                small ? bytes.slice(RecordHeader.BYTES, spot.length) : spot.read(RecordHeader.BYTES, spot.length);
+                small ? bytes.slice(RecordHeader.BYTES, spot.length()) : spot.read(RecordHeader.BYTES, spot.length());
         return Checksums.of(payload) == header.payloadCrc()
                 ? new LogRecord(kind, header.index(), header.term(), payload.asReadOnlyBuffer())
                 : null;
@@ -148,22 +154,22 @@ public final class RecordReader {
         long position = spot.position();
         boolean known = checked.contains(position);
         // A sidecar's places have no checksum: a wrong one may be that of another record, which was checked.
-        boolean intact = known ? !spot.entry.isInSidecar() || spot.header() != null : isIntact(spot);
+        boolean intact = known ? !spot.entry().isInSidecar() || spot.header() != null : isIntact(spot);
         if (!intact || !spot.segment().hold()) {
             return null;
         }
         if (!known) {
             checked.add(position);
         }
-        return new HeldSlice(spot.segment(), spot.offset + RecordHeader.BYTES, spot.length, !known);
+        return new HeldSlice(spot.segment(), spot.offset() + RecordHeader.BYTES, spot.length(), !known);
     }
 
     private static boolean isIntact(Spot spot) throws IOException {
-        if (spot.length <= READ_AT_ONCE) {
+        if (spot.length() <= READ_AT_ONCE) {
             return record(spot) != null;
         }
         // What lies behind it is mostly other groups', and the kernel would read ahead into that.
-        spot.segment().file().willNeed(spot.offset, RecordHeader.BYTES + spot.length);
+        spot.segment().file().willNeed(List.of(new FileRange(spot.offset(), RecordHeader.BYTES + spot.length())));
         RecordHeader header = spot.header();
         return header != null && KindCode.kind(header.kind()) != null && spot.payloadCrc() == header.payloadCrc();
     }
@@ -213,15 +219,8 @@ public final class RecordReader {
     private static <T> @Nullable T load(GroupId group, EntryPlace entry, Reading<T> reading) throws IOException {
         Segment segment = entry.segment();
         long place = entry.isInSidecar() ? inSidecar(segment, entry.ordinal()) : entry.place();
-        long offset = EntryTable.offset(place);
-        int length = EntryTable.length(place);
-        if (place == EntryTable.LOST
-                || length < 0
-                || offset < SegmentHeader.BYTES
-                || offset + RecordHeader.size(length) > segment.end()) {
-            return null;
-        }
-        return reading.at(new Spot(group, entry, offset, length));
+        Spot spot = Spot.at(group, entry, place);
+        return spot == null ? null : reading.at(spot);
     }
 
     private static long inSidecar(Segment segment, int ordinal) {
@@ -251,60 +250,4 @@ public final class RecordReader {
         T at(Spot spot) throws IOException;
     }
 
-    /** Where an entry's record is said to begin in its segment, and how long its payload is said to be. */
-    private record Spot(GroupId group, EntryPlace entry, long offset, int length) {
-
-        Segment segment() {
-            return entry.segment();
-        }
-
-        /** In the whole log. */
-        long position() {
-            return segment().start() + offset;
-        }
-
-        ByteBuffer read(int from, int bytes) throws IOException {
-            ByteBuffer read = ByteBuffer.allocate(bytes);
-            segment().read(read, offset + from);
-            return read.flip();
-        }
-
-        /** Null unless it is intact, and this entry's. */
-        @Nullable
-        RecordHeader header() throws IOException {
-            return headerIn(read(0, RecordHeader.BYTES));
-        }
-
-        @Nullable
-        RecordHeader headerIn(ByteBuffer bytes) {
-            RecordHeader header =
-                    RecordHeader.decode(bytes, 0, segment().header().salt(), offset);
-            return header != null && isNamedBy(header) ? header : null;
-        }
-
-        private boolean isNamedBy(RecordHeader header) {
-            return (header.type() == RecordHeader.ENTRY || header.type() == RecordHeader.MOVED)
-                    && header.index() == entry.index()
-                    && header.term() == entry.term()
-                    && header.topicUid() == group.topicUid()
-                    && header.partition() == group.partition()
-                    && header.length() == length;
-        }
-
-        /** Piece by piece, through a buffer that stays in the processor's cache. */
-        int payloadCrc() throws IOException {
-            CRC32C crc = new CRC32C();
-            ByteBuf room = PooledByteBufAllocator.DEFAULT.directBuffer(READ_AT_ONCE);
-            try {
-                for (int done = 0; done < length; done += READ_AT_ONCE) {
-                    ByteBuffer piece = room.nioBuffer(0, Math.min(READ_AT_ONCE, length - done));
-                    segment().read(piece, offset + RecordHeader.BYTES + done);
-                    crc.update(piece.flip());
-                }
-                return (int) crc.getValue();
-            } finally {
-                room.release();
-            }
-        }
-    }
 }

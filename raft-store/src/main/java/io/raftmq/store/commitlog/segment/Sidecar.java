@@ -163,6 +163,33 @@ public final class Sidecar implements AutoCloseable {
         return place.getLong(0);
     }
 
+    /** For looking up many neighboring entries. */
+    public Places places() {
+        return new Places();
+    }
+
+    /** Reads places a page at a time. Not thread-safe. */
+    public final class Places {
+        private final ByteBuffer page = ByteBuffer.allocate(4 << 10);
+        private int first;
+        private int count;
+
+        private Places() {}
+
+        /** As {@link Sidecar#place}. */
+        public long get(int ordinal) throws IOException {
+            if (ordinal < 0 || ordinal >= entries) {
+                return EntryTable.LOST;
+            }
+            if (ordinal < first || ordinal >= first + count) {
+                first = ordinal;
+                count = Math.min(page.capacity() / Long.BYTES, entries - ordinal);
+                file.read(page.clear().limit(count * Long.BYTES), HEADER + directoryLength + ordinal * 8L);
+            }
+            return page.getLong((ordinal - first) * Long.BYTES);
+        }
+    }
+
     @Override
     public void close() throws IOException {
         file.close();

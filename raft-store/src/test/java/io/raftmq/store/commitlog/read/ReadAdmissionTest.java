@@ -70,6 +70,17 @@ final class ReadAdmissionTest {
         assertThat(admission.admits(RECORD)).isFalse();
     }
 
+    @Test
+    void readsThatOverlapCountOnce() {
+        long since = now;
+        read(RECORD, 500, 0);
+        for (int thread = 0; thread < 8; thread++) {
+            admission.readPast(OTHER, since);
+        }
+
+        assertThat(admission.admits(RECORD)).isFalse();
+    }
+
     private void readOthersForAMinute(int readMs, int restMs) {
         for (int ms = 0; ms < 60_000; ms += readMs + restMs) {
             read(OTHER, readMs, restMs);
