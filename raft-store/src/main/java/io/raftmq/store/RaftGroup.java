@@ -1,9 +1,9 @@
 package io.raftmq.store;
 
-import java.util.function.ObjIntConsumer;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjIntConsumer;
 
 /**
  * One replica of one Raft group on this node. All methods are thread-safe, and non-blocking unless documented

@@ -37,7 +37,7 @@ public enum Setting {
             0,
             1024,
             "Number of threads that read messages from the disk. A quarter of them is reserved for messages of"
- + " the last five seconds. 0: one for each core, from 8 to 64."),
+                    + " the last five seconds. 0: one for each core, from 8 to 64."),
     NODE_WORKERS(
             "node.workers",
             ValueKind.INTEGER,
@@ -560,7 +560,7 @@ public enum Setting {
                     + " not shared groups) are throttled when CPU usage, including I/O wait, exceeds this"
                     + " percentage. The delay is at most a quarter of the time in which the same number of"
                     + " messages is produced. 0: they are throttled when they slow sends down, whatever the CPU usage."
- + " 100: no throttling."),
+                    + " 100: no throttling."),
     PARTITION_PARKED_POLLS(
             "partition.parked-polls",
             ValueKind.INTEGER,

@@ -1,7 +1,5 @@
 package io.raftmq.store.commitlog;
 
-import java.util.function.ObjIntConsumer;
-import java.nio.ByteBuffer;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.LentPayload;
@@ -21,9 +19,11 @@ import io.raftmq.store.commitlog.write.MarkerRequest;
 import io.raftmq.store.commitlog.write.Request;
 import io.raftmq.store.commitlog.write.SegmentAppender;
 import io.raftmq.store.commitlog.write.Submitter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A group's {@link GroupLog}: checks what is asked for, and hands it to the writer. */

@@ -23,8 +23,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -60,7 +58,12 @@ public final class BatchReader implements AutoCloseable {
      * @param unsent runs if the parcels were not sent
      */
     public void send(
-            Call call, Function<Payload, MessageLite> header, List<Parcel> parcels, RaftGroup group, long nowMs, Runnable unsent) {
+            Call call,
+            Function<Payload, MessageLite> header,
+            List<Parcel> parcels,
+            RaftGroup group,
+            long nowMs,
+            Runnable unsent) {
         if (parcels.isEmpty()) {
             call.answer(header.apply(Payload.EMPTY));
             return;
@@ -79,7 +82,9 @@ public final class BatchReader implements AutoCloseable {
             return;
         }
         try {
-            threads.execute(isNearTail(parcels.get(0).batch(), nowMs), () -> read(call, header, parcels, group, mayCopy, unsent));
+            threads.execute(
+                    isNearTail(parcels.get(0).batch(), nowMs),
+                    () -> read(call, header, parcels, group, mayCopy, unsent));
         } catch (RejectedExecutionException e) {
             unsent.run();
             call.fail(Failures.of(ErrorCode.BUSY, TOO_MANY_READS, RETRY_MS));
@@ -92,7 +97,9 @@ public final class BatchReader implements AutoCloseable {
      */
     public void sift(List<QueueEntry> entries, RaftGroup group, long nowMs, Filter filter, Consumer<Sifted> then) {
         try {
-            threads.execute(entries.isEmpty() || isNearTail(entries.get(0), nowMs), () -> then.accept(sifted(entries, group, filter)));
+            threads.execute(
+                    entries.isEmpty() || isNearTail(entries.get(0), nowMs),
+                    () -> then.accept(sifted(entries, group, filter)));
         } catch (RejectedExecutionException e) {
             then.accept(new Sifted(List.of(), Failures.of(ErrorCode.BUSY, TOO_MANY_READS, RETRY_MS)));
         }

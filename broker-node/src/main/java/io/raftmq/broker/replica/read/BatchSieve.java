@@ -1,6 +1,5 @@
 package io.raftmq.broker.replica.read;
 
-import java.util.List;
 import io.netty.buffer.ByteBuf;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.Properties;
@@ -14,6 +13,7 @@ import io.raftmq.store.RaftGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.List;
 
 /** Applies a filter to batches, their bodies passed over: in memory, or read once from the segment. */
 final class BatchSieve {

@@ -1,9 +1,9 @@
 package io.raftmq.broker.replica.read;
 
-import io.netty.util.ReferenceCountUtil;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.util.ReferenceCountUtil;
 import io.netty.util.ReferenceCounted;
 import io.raftmq.broker.api.LentBuffer;
 import io.raftmq.broker.api.SliceRegion;
@@ -116,7 +116,8 @@ final class EntryParts {
                 : PooledByteBufAllocator.DEFAULT.directBuffer(batch.remaining()).writeBytes(batch);
     }
 
-    private static void addSingly(List<Parcel> parcels, RaftGroup group, List<ReferenceCounted> parts, BooleanSupplier mayCopy)
+    private static void addSingly(
+            List<Parcel> parcels, RaftGroup group, List<ReferenceCounted> parts, BooleanSupplier mayCopy)
             throws IOException {
         List<QueueEntry> stretch = new ArrayList<>();
         for (Parcel parcel : parcels) {

@@ -13,7 +13,10 @@ public record PartitionServices(PartitionLookup lookup, GroupFilters groupFilter
         Supplier<MetadataImage> image = node.meta()::image;
 
         CatchUpPace pace = new CatchUpPace(
-                node.config().limits().catchUpCpuPercent(), ProcessorLoad.ofThisMachine(), node.counters().sends(), node.monotonicNanos());
+                node.config().limits().catchUpCpuPercent(),
+                ProcessorLoad.ofThisMachine(),
+                node.counters().sends(),
+                node.monotonicNanos());
         node.settings().onChange(now -> pace.limit(now.integer(Setting.CATCH_UP_CPU_PERCENT)));
         return new PartitionServices(
                 PartitionLookup.of(node),

@@ -49,9 +49,12 @@ class EntryPartsTest {
         group.small.put(9L, US_ASCII.encode(".ccc"));
         List<ReferenceCounted> parts = new ArrayList<>();
 
-        EntryParts.addStored(whole(batch(7, 2, 1), batch(7, 4, 2), batch(8, 0, LARGE), batch(9, 1, 3)), group, parts, () -> true);
+        EntryParts.addStored(
+                whole(batch(7, 2, 1), batch(7, 4, 2), batch(8, 0, LARGE), batch(9, 1, 3)), group, parts, () -> true);
 
-        assertThat(parts).extracting(part -> ((ByteBuf) part).toString(US_ASCII)).containsExactly("a", "bb", "\0".repeat(LARGE), "ccc");
+        assertThat(parts)
+                .extracting(part -> ((ByteBuf) part).toString(US_ASCII))
+                .containsExactly("a", "bb", "\0".repeat(LARGE), "ccc");
         parts.forEach(part -> assertThat(part.release()).isTrue());
     }
 

@@ -1,6 +1,5 @@
 package io.raftmq.broker.replica.runtime;
 
-import java.util.function.ObjIntConsumer;
 import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
@@ -22,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A group of one replica whose commits the test makes happen, or fail, one by one. Thread-safe. */
@@ -41,6 +41,7 @@ public final class FakeGroup implements RaftGroup {
 
     /** Payloads of entries that the log lends, by their index; one that is given back is gone from here. */
     public final Map<Long, ByteBuffer> lendable = new HashMap<>();
+
     public final Map<Long, ByteBuffer> small = new HashMap<>();
 
     public Membership membership = new Membership(Set.of(SELF), Set.of());

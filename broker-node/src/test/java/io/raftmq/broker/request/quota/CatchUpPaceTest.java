@@ -1,10 +1,10 @@
 package io.raftmq.broker.request.quota;
 
-import io.raftmq.store.Durations;
-import java.util.function.DoubleUnaryOperator;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.store.Durations;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleUnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class CatchUpPaceTest {

@@ -1,11 +1,11 @@
 package io.raftmq.store.commitlog.api;
 
-import java.util.function.ObjIntConsumer;
-import java.nio.ByteBuffer;
 import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 
 /**
  * One group's view of the CommitLog: a contiguous run of entries [firstIndex, lastIndex]. Writes come from one thread at

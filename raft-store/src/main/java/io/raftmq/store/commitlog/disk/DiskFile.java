@@ -1,9 +1,9 @@
 package io.raftmq.store.commitlog.disk;
 
-import java.util.List;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.List;
 
 /** One open file of a {@link Disk}. Reads and writes are by position and may overlap in time. */
 public interface DiskFile extends AutoCloseable {

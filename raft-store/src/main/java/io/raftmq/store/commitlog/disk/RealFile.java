@@ -1,6 +1,5 @@
 package io.raftmq.store.commitlog.disk;
 
-import java.util.List;
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.EOFException;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 
 /**
  * A file of the file system. Readers have a channel of their own: the JDK closes a channel under whom it interrupts, and

@@ -48,7 +48,8 @@ final class GatheredRead {
         List<EntryPlace> inSegment = new ArrayList<>(entries.length);
         for (int i = 0; i <= entries.length; i++) {
             EntryPlace place = i < entries.length ? index.find(entries[i]) : null;
-            if (!inSegment.isEmpty() && (place == null || place.segment() != inSegment.get(0).segment())) {
+            if (!inSegment.isEmpty()
+                    && (place == null || place.segment() != inSegment.get(0).segment())) {
                 readSegment(inSegment, i - inSegment.size());
                 inSegment.clear();
             }

@@ -1,10 +1,5 @@
 package io.raftmq.store.commitlog.read;
 
-import java.util.function.ObjIntConsumer;
-import java.util.List;
-import io.raftmq.store.commitlog.disk.FileRange;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.store.CorruptEntry;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.DirectReadStats;
@@ -13,6 +8,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.commitlog.disk.FileRange;
 import io.raftmq.store.commitlog.index.EntryPlace;
 import io.raftmq.store.commitlog.index.GroupIndex;
 import io.raftmq.store.commitlog.read.ReadMemory.Loan;
@@ -22,16 +18,16 @@ import io.raftmq.store.commitlog.segment.KindCode;
 import io.raftmq.store.commitlog.segment.RecordHeader;
 import io.raftmq.store.commitlog.segment.Sealer;
 import io.raftmq.store.commitlog.segment.Segment;
-import io.raftmq.store.commitlog.segment.SegmentHeader;
 import io.raftmq.store.commitlog.segment.Sidecar;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads entries by position and verifies them. Thread-safe. */
@@ -249,5 +245,4 @@ public final class RecordReader {
         @Nullable
         T at(Spot spot) throws IOException;
     }
-
 }

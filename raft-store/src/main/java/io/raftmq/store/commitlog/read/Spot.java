@@ -2,32 +2,16 @@ package io.raftmq.store.commitlog.read;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.raftmq.store.CorruptEntry;
-import io.raftmq.store.DamagedEntryException;
-import io.raftmq.store.DirectReadStats;
-import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
-import io.raftmq.store.LentPayload;
-import io.raftmq.store.LogSlice;
-import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.commitlog.index.EntryPlace;
-import io.raftmq.store.commitlog.index.GroupIndex;
-import io.raftmq.store.commitlog.read.ReadMemory.Loan;
 import io.raftmq.store.commitlog.segment.Checksums;
 import io.raftmq.store.commitlog.segment.EntryTable;
 import io.raftmq.store.commitlog.segment.KindCode;
 import io.raftmq.store.commitlog.segment.RecordHeader;
-import io.raftmq.store.commitlog.segment.Sealer;
 import io.raftmq.store.commitlog.segment.Segment;
 import io.raftmq.store.commitlog.segment.SegmentHeader;
-import io.raftmq.store.commitlog.segment.Sidecar;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -82,8 +66,7 @@ record Spot(GroupId group, EntryPlace entry, long offset, int length) {
 
     @Nullable
     RecordHeader headerIn(ByteBuffer bytes) {
-        RecordHeader header =
-                RecordHeader.decode(bytes, 0, segment().header().salt(), offset);
+        RecordHeader header = RecordHeader.decode(bytes, 0, segment().header().salt(), offset);
         return header != null && isNamedBy(header) ? header : null;
     }
 

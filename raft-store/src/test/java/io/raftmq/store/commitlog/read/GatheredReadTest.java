@@ -74,7 +74,8 @@ final class GatheredReadTest {
     void aCorruptHeaderOrPayloadIsSkipped(int fromPayload) throws IOException {
         append(3, 100);
         try (LogSlice slice = log.group(GROUP).slice(2);
-                var file = new RandomAccessFile(directory.resolve(Segment.name(0)).toFile(), "rw")) {
+                var file =
+                        new RandomAccessFile(directory.resolve(Segment.name(0)).toFile(), "rw")) {
             file.seek(slice.position() + fromPayload);
             int intact = file.read();
             file.seek(slice.position() + fromPayload);

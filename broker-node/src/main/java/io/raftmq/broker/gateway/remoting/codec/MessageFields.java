@@ -180,14 +180,20 @@ public final class MessageFields {
         if (message.tag() != null) {
             properties.put(TAGS, message.tag());
         }
-        if (!message.keys().isEmpty()) {
-            properties.put(KEYS, message.properties().getOrDefault(KEYS, String.join(" ", message.keys())));
+        List<String> keys = message.keys();
+        if (!keys.isEmpty()) {
+            properties.put(
+                    KEYS,
+                    message.properties().getOrDefault(KEYS, keys.size() == 1 ? keys.get(0) : String.join(" ", keys)));
         }
         if (message.messageGroup() != null) {
             properties.put(SHARDING_KEY, message.messageGroup());
         }
         if (BatchKind.of(message) == BatchKind.HALF) {
             properties.put(TRANSACTION, "true");
+        }
+        if (message.properties().isEmpty()) {
+            return properties;
         }
         message.properties().forEach(properties::putIfAbsent);
         properties.remove(DeniedOrigins.PROPERTY);

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A message's properties as RocketMQ writes them: name, U+0001, value, U+0002, repeated. */
 public final class PropertyText {
@@ -35,6 +36,66 @@ public final class PropertyText {
             }
         }
         return properties;
+    }
+
+    /** Properties that every message gets, encoded once. */
+    static final class Fixed {
+        private final Map<String, String> properties;
+        private final byte[] text;
+        private final boolean complete;
+
+        Fixed(Map<String, String> properties) {
+            this.properties = properties;
+            this.text = write(properties, () -> {});
+            this.complete = read(new String(text, StandardCharsets.UTF_8)).equals(properties);
+        }
+    }
+
+    /** Writes both, the fixed ones replacing others of the same name. Short ASCII properties need no temporary strings. */
+    static byte[] write(Map<String, String> properties, Fixed fixed, Runnable omitted) {
+        byte[] text = fixed.complete ? writeAscii(properties, fixed) : null;
+        if (text != null) {
+            return text;
+        }
+        Map<String, String> all = new LinkedHashMap<>(properties);
+        all.putAll(fixed.properties);
+        return write(all, omitted);
+    }
+
+    private static byte @Nullable [] writeAscii(Map<String, String> properties, Fixed fixed) {
+        long size = fixed.text.length;
+        for (Map.Entry<String, String> property : properties.entrySet()) {
+            size += property.getKey().length() + 2L + property.getValue().length();
+            if (size > MAX_BYTES || fixed.properties.containsKey(property.getKey())) {
+                return null;
+            }
+        }
+        byte[] text = new byte[(int) size];
+        int at = 0;
+        for (Map.Entry<String, String> property : properties.entrySet()) {
+            int valueAt = at + property.getKey().length() + 1;
+            if (!putAscii(property.getKey(), AFTER_NAME, text, at)
+                    || !putAscii(property.getValue(), AFTER_VALUE, text, valueAt)) {
+                return null;
+            }
+            at = valueAt + property.getValue().length() + 1;
+        }
+        System.arraycopy(fixed.text, 0, text, at, fixed.text.length);
+        return text;
+    }
+
+    /** Returns false for a separator or a character outside ASCII. */
+    private static boolean putAscii(String from, char separator, byte[] into, int at) {
+        int length = from.length();
+        for (int i = 0; i < length; i++) {
+            char c = from.charAt(i);
+            if (c <= AFTER_VALUE || c > Byte.MAX_VALUE) {
+                return false;
+            }
+            into[at + i] = (byte) c;
+        }
+        into[at + length] = (byte) separator;
+        return true;
     }
 
     /** @param omitted called for each property that the format cannot carry: one with a separator in it, or beyond the size limit */

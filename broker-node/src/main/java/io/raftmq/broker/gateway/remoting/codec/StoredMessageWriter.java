@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -24,20 +25,38 @@ public final class StoredMessageWriter {
     private static final int FIXED_BYTES = 83;
 
     private final InetSocketAddress broker;
-    private final String cluster;
+    private final PropertyText.Fixed brokerProperties;
     private final Runnable propertyOmitted;
     private final ClientKind reader;
 
+    /** Neighboring messages mostly have the same born host. The record is immutable, so a race only costs a parse. */
+    private ParsedHost lastBorn = new ParsedHost(null, BornHost.parse(null));
+
+    private record ParsedHost(@Nullable String text, BornHost host) {}
+
     /** @param broker this node's broker port, resolved; clients connect there to look a message up by its id */
     public StoredMessageWriter(InetSocketAddress broker, String cluster, Runnable propertyOmitted) {
-        this(broker, cluster, propertyOmitted, ClientKind.JAVA);
+        this(broker, brokerProperties(cluster), propertyOmitted, ClientKind.JAVA);
     }
 
-    private StoredMessageWriter(InetSocketAddress broker, String cluster, Runnable propertyOmitted, ClientKind reader) {
+    private StoredMessageWriter(
+            InetSocketAddress broker,
+            PropertyText.Fixed brokerProperties,
+            Runnable propertyOmitted,
+            ClientKind reader) {
         this.reader = reader;
         this.broker = broker;
-        this.cluster = cluster;
+        this.brokerProperties = brokerProperties;
         this.propertyOmitted = propertyOmitted;
+    }
+
+    /** Request-reply needs the first; clients trace only messages that have the other two. */
+    private static PropertyText.Fixed brokerProperties(String cluster) {
+        Map<String, String> properties = new LinkedHashMap<>();
+        properties.put("CLUSTER", cluster);
+        properties.put("MSG_REGION", "DefaultRegion");
+        properties.put("TRACE_ON", "true");
+        return new PropertyText.Fixed(properties);
     }
 
     /**
@@ -58,12 +77,12 @@ public final class StoredMessageWriter {
 
     /** A writer of the form that such a client can read. */
     public StoredMessageWriter to(ClientKind kind) {
-        return kind == reader ? this : new StoredMessageWriter(broker, cluster, propertyOmitted, kind);
+        return kind == reader ? this : new StoredMessageWriter(broker, brokerProperties, propertyOmitted, kind);
     }
 
     /** A writer that names another store host. */
     public StoredMessageWriter at(InetSocketAddress host) {
-        return new StoredMessageWriter(host, cluster, propertyOmitted, reader);
+        return new StoredMessageWriter(host, brokerProperties, propertyOmitted, reader);
     }
 
     /** The offset message id that the client derives from a message that this writer wrote. */
@@ -116,15 +135,11 @@ public final class StoredMessageWriter {
             properties.put("REAL_TOPIC", place.topic());
             properties.put("REAL_QID", Integer.toString(place.partition()));
         }
-        // Request-reply needs the first; clients trace only messages that have the other two.
-        properties.put("CLUSTER", cluster);
-        properties.put("MSG_REGION", "DefaultRegion");
-        properties.put("TRACE_ON", "true");
-        byte[] text = PropertyText.write(properties, propertyOmitted);
+        byte[] text = PropertyText.write(properties, brokerProperties, propertyOmitted);
         byte[] topic = topicName(place, message).getBytes(StandardCharsets.UTF_8);
         byte[] body = message.body();
         byte[] storeAddress = readable(broker.getAddress().getAddress());
-        BornHost born = BornHost.parse(message.bornHost());
+        BornHost born = bornHost(message.bornHost());
         byte[] bornAddress = readable(born.address());
         OffsetId id = place.id();
         boolean committed = !place.held() && BatchKind.of(message) == BatchKind.HALF;
@@ -157,6 +172,15 @@ public final class StoredMessageWriter {
                 .putShort((short) text.length)
                 .put(text)
                 .array();
+    }
+
+    private BornHost bornHost(@Nullable String text) {
+        ParsedHost parsed = lastBorn;
+        if (!Objects.equals(parsed.text(), text)) {
+            parsed = new ParsedHost(text, BornHost.parse(text));
+            lastBorn = parsed;
+        }
+        return parsed.host();
     }
 
     /** Clients read the length as a signed byte. A copy in a topic with a longer name is shown under its original's topic. */
