@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Chooses a node's heap, collector and direct memory (docs/operations/sizing.md). Sourced by common.sh.
+# Chooses a node's heap, collector, direct memory and inlining (docs/operations/sizing.md). Sourced by common.sh.
 
 # Prints the memory that the JVM may use, and its maximum and initial heap, in MiB. The JVM is asked because it knows
 # container limits and how its own flags combine. The environment is hidden, so that no agent starts.
@@ -34,6 +34,7 @@ size_node() {
       -XX:MaxRAM=* | -XX:?UseContainerSupport) sizes+=("$option") ;;
       # The JVM reads its environment first, so these are repeated after the defaults.
       -XX:MaxDirectMemorySize=* | -XX:MaxGCPauseMillis=* | -XX:NewRatio=*) last+=("$option") ;;
+      -XX:MaxInlineLevel=* | -XX:FreqInlineSize=* | -XX:InlineSmallCode=*) last+=("$option") ;;
       -XX:+Use*GC) has_collector=yes ;;
     esac
   done
@@ -58,6 +59,10 @@ size_node() {
   JVM+=("-Xmx${heap}m" "-Xms${initial}m" "-XX:MaxDirectMemorySize=$((spare > 1024 ? spare / 2 : 512))m")
   if [ -z "$has_collector" ]; then
     if [ "$heap" -ge 2048 ]; then JVM+=(-XX:+UseG1GC -XX:MaxGCPauseMillis=50); else JVM+=("@$DEPLOY_DIR/lib/collector.options"); fi
+  fi
+  # With its usual inlining, the C2 JIT takes half of a small machine for minutes after each start.
+  if [ "$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 4)" -lt 4 ]; then
+    JVM+=(-XX:MaxInlineLevel=4 -XX:FreqInlineSize=60 -XX:InlineSmallCode=600)
   fi
   JVM+=(${last[@]+"${last[@]}"})
 }

@@ -76,6 +76,23 @@ class JvmCommandTest {
                 .contains("-XX:MaxHeapSize=536870912 ", "-XX:+UseParallelGC", "-XX:MaxMetaspaceSize=268435456");
     }
 
+    @ParameterizedTest
+    @CsvSource({"2,true", "4,false"})
+    void aSmallMachineInlinesLessUnlessTheUserSaysOtherwise(int cores, boolean less, @TempDir Path bin)
+            throws Exception {
+        Path getconf = Files.writeString(bin.resolve("getconf"), "#!/bin/sh\necho " + cores + "\n");
+        Files.setPosixFilePermissions(getconf, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Map<String, String> environment = Map.of(
+                "JAVA_HOME", System.getProperty("java.home"),
+                "PATH", bin + ":" + System.getenv("PATH"),
+                "RAFTMQ_NO_BUILD", "yes",
+                "JAVA_TOOL_OPTIONS", "-XX:FreqInlineSize=1k",
+                "RAFTMQ_JVM_OPTS", "-XX:+PrintCommandLineFlags -version");
+        String flags = Script.run(environment, "raftmq", "standalone").output();
+        assertThat(flags).contains("-XX:FreqInlineSize=1024 ");
+        assertThat(flags.contains("-XX:MaxInlineLevel=4 ")).as(flags).isEqualTo(less);
+    }
+
     @Test
     void theJvmHasASignalOfItsOwnForFlightRecordings(@TempDir Path home) throws Exception {
         Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
