@@ -67,6 +67,7 @@ public final class LeaderContext {
     private final NotLeaderAnswers notLeader;
     private final GroupScreens screens = new GroupScreens();
     private final FilteredCounts filtered = new FilteredCounts();
+    private final TimerPace timerPace = new TimerPace();
     private final CarryForward carryForward;
     private final Inflow inflow;
     private final Consumer<Consumer<LeaderContext>> whileLeading;
@@ -137,14 +138,20 @@ public final class LeaderContext {
 
     /** Fires what is due, as much at once as may be. */
     void fireTimers() {
+        if (leader().peekEntry() == null && timerPace.isPaused(nowMs())) {
+            return;
+        }
         TimerCounters counters = services.counters().timers();
         for (FiredTimers chunk = leader().fireTimers(nowMs()); chunk != null; chunk = leader().fireTimers(nowMs())) {
             FiredTimers fired = chunk;
+            long firedMs = nowMs();
+            timerPace.fired(firedMs, fired.full());
             if (fired.full()) {
                 counters.burst();
             }
             fired.entry().whenSettled(outcome -> {
                 if (outcome == Outcome.APPLIED) {
+                    timerPace.applied(nowMs() - firedMs);
                     counters.fired(fired.messages(), nowMs() - fired.earliestDueMs());
                     counted.add(PartitionCounters.Event.TIMER_FIRED, fired.messages());
                 }
@@ -154,7 +161,7 @@ public final class LeaderContext {
 
     /** Nanoseconds until the next timer is due; Long.MAX_VALUE if none is, or not before something is applied. */
     long nanosToNextTimer() {
-        return nanosUntil(leader().nextTimerMs());
+        return nanosUntil(timerPace.fireAtMs(leader().nextTimerMs()));
     }
 
     /** See {@link GroupClock#nanosUntil}. */
