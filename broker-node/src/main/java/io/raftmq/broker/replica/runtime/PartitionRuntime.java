@@ -185,12 +185,19 @@ public final class PartitionRuntime implements GroupListener {
 
     /** Runs a request as {@link #submit} does, once it is proved that this replica still leads. */
     public void submitAfterReadBarrier(Call call, PartitionOperation operation) {
-        submit(
-                call,
-                context -> context.afterReadBarrier(
-                        call,
-                        () -> run(call, operation, context),
-                        task -> mailbox.submit(() -> runIfStill(context, call, task))));
+        submitAfterReadBarrier(call, context -> true, operation);
+    }
+
+    /** The same, but without the barrier unless it is {@code needed}. */
+    public void submitAfterReadBarrier(Call call, Predicate<LeaderContext> needed, PartitionOperation operation) {
+        submit(call, context -> {
+            Runnable read = () -> run(call, operation, context);
+            if (needed.test(context)) {
+                context.afterReadBarrier(call, read, task -> mailbox.submit(() -> runIfStill(context, call, task)));
+            } else {
+                read.run();
+            }
+        });
     }
 
     private void runIfStill(LeaderContext context, Call call, Runnable task) {

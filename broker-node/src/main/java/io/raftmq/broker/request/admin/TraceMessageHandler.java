@@ -64,7 +64,13 @@ final class TraceMessageHandler implements ApiHandler<TraceMessageRequest> {
         HeldAccess access = Callers.access(call, partitions.image());
         if (partition != null) {
             counters.told();
-            partition.submitAfterReadBarrier(call, leader -> new Trace(call, request, access, leader).answer());
+            // A committed message never changes, so reading it needs no proof of leadership.
+            boolean plainRead = request.getMessageOnly() && request.getAtCase() == AtCase.OFFSET;
+            partition.submitAfterReadBarrier(
+                    call,
+                    leader -> !plainRead
+                            || request.getOffset() >= leader.machine().endOffset(),
+                    leader -> new Trace(call, request, access, leader).answer());
         }
     }
 
@@ -126,6 +132,9 @@ final class TraceMessageHandler implements ApiHandler<TraceMessageRequest> {
                                     : offset < machine.logStartOffset()
                                             ? TracedState.TRACED_NOT_RETAINED
                                             : TracedState.TRACED_NOT_STORED);
+            if (request.getMessageOnly()) {
+                return entry;
+            }
             List<String> names =
                     stories.groupsAfter(request.getAfterGroup(), access.groups(), request.getMaxGroups() + 1);
             for (String name : names.subList(0, Math.min(names.size(), request.getMaxGroups()))) {

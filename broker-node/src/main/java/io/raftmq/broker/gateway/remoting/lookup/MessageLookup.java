@@ -147,6 +147,7 @@ public final class MessageLookup {
         TraceMessageRequest.Builder request = TraceMessageRequest.newBuilder()
                 .setTopicUid(topic.uid())
                 .setPartition(id.partition())
+                .setMessageOnly(true)
                 .setMaxGroups(1);
         return call(Request.of(
                 ApiKey.TRACE_MESSAGE, (id.held() ? request.setHeldId(position) : request.setOffset(position)).build()));
