@@ -8,6 +8,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MessageKeys;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.proto.TransactionEnded;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,8 +46,21 @@ public final class MessageSender {
         } catch (CallFailedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
-        return shards.get(Math.floorMod(send.topic().uid() + send.partition(), shards.size()))
-                .add(send, bytes, givenUp);
+        return shard(send.topic().uid(), send.partition()).add(send, bytes, givenUp);
+    }
+
+    /** Commits or rolls back a half message, even if its client has left by then. Completes as {@link #send} does. */
+    public CompletableFuture<TransactionEnded> resolve(Resolution resolution) {
+        return shard(resolution.partition().topicUid(), resolution.partition().partition())
+                .resolutions()
+                .add(resolution)
+                .thenCompose(result -> resolution.isLateCommit(result)
+                        ? resolve(resolution.withoutCheck())
+                        : CompletableFuture.completedFuture(result));
+    }
+
+    private SendQueues shard(long topicUid, int partition) {
+        return shards.get(Math.floorMod(topicUid + partition, shards.size()));
     }
 
     /** Refuses now what would later fail the other sends in the batch. Returns the encoded size. */

@@ -24,7 +24,6 @@ import java.util.Objects;
 /** Sends to one partition that can share a record batch: the same kind, transaction terms, user and quota. */
 final class SendBatch {
     private static final int MAX_BYTES = 512 << 10;
-    private static final int ENOUGH_SENDS = 16;
     private static final int ENOUGH_BYTES = 16 << 10;
     private static final int MAX_MESSAGES = 2_048;
     /** Bodies this large are the ones that RocketMQ's producers compress. */
@@ -56,12 +55,16 @@ final class SendBatch {
     }
 
     /** Whether waiting for more messages would save little. */
-    static boolean isWorthSendingNow(ArrayDeque<PendingSend> queue) {
-        return queue.size() >= ENOUGH_SENDS || queue.element().bytes() >= ENOUGH_BYTES;
+    static boolean isWorthSendingNow(ArrayDeque<PendingSend> queue, int enoughSends) {
+        return queue.size() >= enoughSends || queue.element().bytes() >= ENOUGH_BYTES;
     }
 
     Send first() {
         return sends.get(0).send();
+    }
+
+    int sends() {
+        return sends.size();
     }
 
     int messages() {

@@ -13,14 +13,17 @@ import io.raftmq.client.wire.proto.InitProducerRequest;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
 import io.raftmq.client.wire.proto.QuotaKind;
+import io.raftmq.client.wire.proto.TransactionEnded;
 import io.raftmq.meta.model.PersistentMap;
 import io.raftmq.meta.model.Quota;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +47,7 @@ final class SendQueues {
 
     private final GatewayServices node;
     private final EventLoop loop;
+    private final ResolutionQueues resolutions;
     private final SendTurns turns;
     /** A partition is present while it has a batch in flight, or one is about to leave. */
     private final Map<GroupId, ArrayDeque<PendingSend>> waiting = new HashMap<>();
@@ -58,6 +62,7 @@ final class SendQueues {
     private record Position(long producerId, int epoch, long sequence) {}
 
     SendQueues(GatewayServices node, EventLoop loop, SendTurns turns) {
+        this.resolutions = new ResolutionQueues(loop, this::endTransactions);
         this.node = node;
         this.loop = loop;
         this.turns = turns;
@@ -81,11 +86,21 @@ final class SendQueues {
         return pending.result();
     }
 
+    ResolutionQueues resolutions() {
+        return resolutions;
+    }
+
+    private CompletableFuture<List<TransactionEnded>> endTransactions(List<Resolution> batch) {
+        return node.api()
+                .call(node.admittedCaller(loop, () -> true, batch.get(0).user()), Resolution.request(batch))
+                .thenApply(response -> response.header().getResultsList());
+    }
+
     private void sendNext(GroupId partition) {
         ArrayDeque<PendingSend> queue = Objects.requireNonNull(waiting.get(partition));
         if (queue.isEmpty()) {
             waiting.remove(partition);
-        } else if (SendBatch.isWorthSendingNow(queue)) {
+        } else if (SendBatch.isWorthSendingNow(queue, turns.enoughSends())) {
             var unused = sendBatch(partition, queue);
         } else {
             turns.take(loop, partition, queue::size, () -> sendBatch(partition, queue));
@@ -94,8 +109,13 @@ final class SendQueues {
 
     private CompletableFuture<?> sendBatch(GroupId partition, ArrayDeque<PendingSend> queue) {
         SendBatch batch = SendBatch.take(queue, hasClientQuotas());
+        long startNanos = System.nanoTime();
         return store(partition, batch).whenComplete((response, thrown) -> {
-            turns.acknowledging(partition);
+            long tookNanos = System.nanoTime() - startNanos;
+            turns.acknowledging(loop, partition, batch.sends(), tookNanos);
+            if (thrown == null && batch.first().transaction() != null) {
+                resolutions.halvesStored(partition, batch.sends(), tookNanos);
+            }
             loop.execute(() -> sendNext(partition));
             if (thrown == null && !response.header().getRetryResponse().isEmpty()) {
                 batch.completeRetries(RetryKeys.results(response.header()), queue);
@@ -144,13 +164,15 @@ final class SendQueues {
                     .build()
                     .toByteString());
         }
+        ByteBuffer payload = batch.encode(at.producerId(), at.epoch(), at.sequence());
+        resolutions.flush(partition);
         Caller caller = node.admittedCaller(loop, batch::isWanted, first.user());
         caller.nameClient(first.clientId());
         return node.api()
                 .call(
                         caller,
                         Request.of(ApiKey.PRODUCE, header.build())
-                                .withPayload(batch.encode(at.producerId(), at.epoch(), at.sequence()))
+                                .withPayload(payload)
                                 .withTimeout(TIMEOUT)
                                 .retryingFor(isNew(first.topic(), partition) ? FIRST_ELECTION_WAIT : ELECTION_WAIT))
                 .thenApply(response -> {

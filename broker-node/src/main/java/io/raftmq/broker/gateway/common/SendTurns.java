@@ -19,14 +19,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A producer thread takes the queues in order, so threads that are acknowledged together send to the same queue next. The
  * largest batch goes first: its threads then catch up with those of smaller batches, and stay with them. A turn that acknowledged
- * several sends lasts until as many new ones have arrived, so that they stay in one batch.
+ * several sends lasts until as many new ones have arrived, so that they stay in one batch. While such threads
+ * {@linkplain QueueRotation dominate}, a batch waits up to {@link #MAX_MERGE_WAIT_MS} for those just behind it. Otherwise a cluster whose
+ * commits are slow would stay at small batches, which keep it slow.
  *
  * <p>Thread-safe. Each partition calls it on its own event loop, where its batches are started too.
  */
 final class SendTurns {
     static final int MAX_WAIT_MS = 10;
     static final int MAX_LINGER_MS = 5;
+    static final int MAX_MERGE_WAIT_MS = 100;
+    private static final int MAX_MERGE_DISTANCE = 8;
+    private static final int ENOUGH_SENDS = 16;
+    private static final int ENOUGH_ROTATING_SENDS = 64;
 
+    private final QueueRotation rotation = new QueueRotation();
     /** Oldest first. */
     private final Map<GroupId, Turn> waiting = new LinkedHashMap<>();
     /** The turn that the waiting ones wait for. */
@@ -39,6 +46,8 @@ final class SendTurns {
         final Supplier<CompletableFuture<?>> send;
         /** The value of {@link #queued} for other loops, while it waits. */
         int size;
+
+        final long askedNanos;
         /** Starts it when it is overdue. */
         @Nullable
         Future<?> timer;
@@ -52,6 +61,7 @@ final class SendTurns {
             this.partition = partition;
             this.queued = queued;
             this.send = send;
+            this.askedNanos = loop.ticker().nanoTime();
             this.size = queued.getAsInt();
         }
     }
@@ -67,7 +77,7 @@ final class SendTurns {
         synchronized (this) {
             if (current != null) {
                 waiting.put(partition, turn);
-                turn.timer = loop.schedule(() -> startOverdue(turn), MAX_WAIT_MS, TimeUnit.MILLISECONDS);
+                setTimer(turn);
                 return;
             }
             current = turn;
@@ -75,8 +85,14 @@ final class SendTurns {
         start(turn);
     }
 
+    /** A batch of this many sends needs no turn. */
+    synchronized int enoughSends() {
+        return rotation.isDetected() ? ENOUGH_ROTATING_SENDS : ENOUGH_SENDS;
+    }
+
     /** Called for each send that is queued. */
     synchronized void arrived(EventExecutor loop, GroupId partition) {
+        rotation.arrived(partition, loop.ticker().nanoTime());
         Turn own = waiting.get(partition);
         if (own != null) {
             own.size++;
@@ -89,7 +105,8 @@ final class SendTurns {
     }
 
     /** Called before a batch's sends are acknowledged: the first producer can be back on another loop before the last is told. */
-    synchronized void acknowledging(GroupId partition) {
+    synchronized void acknowledging(EventExecutor loop, GroupId partition, int sends, long tookNanos) {
+        rotation.acknowledged(partition, sends, tookNanos, loop.ticker().nanoTime());
         if (current != null && current.awaited == 0 && current.partition.equals(partition)) {
             current.arrivals = 0;
         }
@@ -98,12 +115,36 @@ final class SendTurns {
     /** The newest turn replaces a slow one as the turn to wait for. */
     private void startOverdue(Turn turn) {
         synchronized (this) {
-            if (!waiting.remove(turn.partition, turn)) {
+            if (waiting.get(turn.partition) != turn) {
                 return;
             }
+            if (waitsToMerge(turn)) {
+                setTimer(turn);
+                return;
+            }
+            waiting.remove(turn.partition);
             current = turn;
         }
         start(turn);
+    }
+
+    private void setTimer(Turn turn) {
+        turn.timer = turn.loop.schedule(() -> startOverdue(turn), MAX_WAIT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Whether the threads that have the turn are on their way to this queue. */
+    private boolean waitsToMerge(Turn turn) {
+        return rotation.isDetected()
+                && current != null
+                && current.partition.topicUid() == turn.partition.topicUid()
+                && current.partition.partition() < turn.partition.partition()
+                && turn.partition.partition() - current.partition.partition() < MAX_MERGE_DISTANCE
+                && turn.loop.ticker().nanoTime() - turn.askedNanos < TimeUnit.MILLISECONDS.toNanos(MAX_MERGE_WAIT_MS);
+    }
+
+    /** Whether the threads of one turn have moved on to the other. Equal groups would never meet if they alternated. */
+    private boolean continues(Turn ended, Turn next) {
+        return rotation.isDetected() && next.partition.equals(QueueRotation.after(ended.partition));
     }
 
     private void start(Turn turn) {
@@ -129,11 +170,13 @@ final class SendTurns {
      * down by producers that do not return.
      */
     private synchronized boolean linger(Turn turn, int sends, long tookNanos) {
-        if (sends <= 1 || current != turn || turn.arrivals >= sends) {
+        boolean alone = sends <= 1 && (waiting.isEmpty() || !rotation.isDetected());
+        if (alone || current != turn || turn.arrivals >= sends) {
             return false;
         }
         turn.awaited = sends;
-        long limit = Math.min(2 * tookNanos, TimeUnit.MILLISECONDS.toNanos(MAX_LINGER_MS));
+        long limit = Math.min(
+                2 * tookNanos, TimeUnit.MILLISECONDS.toNanos(rotation.isDetected() ? MAX_WAIT_MS : MAX_LINGER_MS));
         var unused = turn.loop.schedule(() -> end(turn), limit, TimeUnit.NANOSECONDS);
         return true;
     }
@@ -154,7 +197,7 @@ final class SendTurns {
         }
         Turn largest = null;
         for (Turn next : waiting.values()) {
-            if (largest == null || next.size > largest.size) {
+            if (largest == null || next.size > largest.size || (next.size == largest.size && continues(ended, next))) {
                 largest = next;
             }
         }

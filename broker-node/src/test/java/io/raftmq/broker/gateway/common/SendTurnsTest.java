@@ -129,7 +129,7 @@ class SendTurnsTest {
         take("three", 3);
         take("next");
         advance(1);
-        turns.acknowledging(partition("three"));
+        turns.acknowledging(channel.eventLoop(), partition("three"), 0, 0);
         arrive("next", 3);
         started.get("three").complete(null);
         channel.runPendingTasks();
@@ -173,7 +173,7 @@ class SendTurnsTest {
     }
 
     private void complete(String name) {
-        turns.acknowledging(partition(name));
+        turns.acknowledging(channel.eventLoop(), partition(name), 0, 0);
         started.get(name).complete(null);
         channel.runPendingTasks();
     }

@@ -49,8 +49,8 @@ final class SendHandler {
     private final IdempotentSender idempotent;
     private final SendSettings settings;
 
-    SendHandler(GatewayServices node, SendSettings settings) {
-        this.sender = new MessageSender(node);
+    SendHandler(GatewayServices node, MessageSender sender, SendSettings settings) {
+        this.sender = sender;
         this.idempotent = new IdempotentSender(node, sender);
         this.settings = settings;
     }

@@ -4,6 +4,8 @@ import io.raftmq.broker.api.Request;
 import io.raftmq.broker.config.SendSettings;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.common.MessageSender;
+import io.raftmq.broker.gateway.common.Resolution;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
 import io.raftmq.broker.gateway.grpc.codec.Names;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
@@ -36,13 +38,14 @@ public final class SendHandlers {
     private SendHandlers() {}
 
     public static void register(Methods methods, GatewayServices node) {
-        SendHandler sends = new SendHandler(node, SendSettings.of(node.config()));
+        MessageSender sender = new MessageSender(node);
+        SendHandler sends = new SendHandler(node, sender, SendSettings.of(node.config()));
         methods.unary("SendMessage", SendMessageRequest.parser(), sends::handle);
         methods.unary("RecallMessage", RecallMessageRequest.parser(), SendHandlers::recall);
         methods.unary(
                 "EndTransaction",
                 EndTransactionRequest.parser(),
-                (rpc, request) -> endTransaction(rpc, request).whenComplete((done, thrown) -> {
+                (rpc, request) -> endTransaction(sender, rpc, request).whenComplete((done, thrown) -> {
                     // No application sees what becomes of its checker's answer.
                     if (thrown != null
                             && request.getSource() == TransactionSource.SOURCE_SERVER_CHECK
@@ -85,7 +88,8 @@ public final class SendHandlers {
                 });
     }
 
-    private static CompletableFuture<StatusOnly> endTransaction(Rpc rpc, EndTransactionRequest request) {
+    private static CompletableFuture<StatusOnly> endTransaction(
+            MessageSender sender, Rpc rpc, EndTransactionRequest request) {
         String name = Names.topic(request.getTopic());
         return Topics.sentTo(rpc.client(), name).thenCompose(topic -> {
             Handle handle =
@@ -98,34 +102,25 @@ public final class SendHandlers {
             if (handle.position() == 0 || decision == TransactionDecision.TRANSACTION_UNKNOWN) {
                 return CompletableFuture.completedFuture(Statuses.ONLY_OK);
             }
-            return end(rpc.client(), topic, handle, decision, (int) handle.token());
-        });
-    }
-
-    private static CompletableFuture<StatusOnly> end(
-            Client client, Topic topic, Handle handle, TransactionDecision decision, int check) {
-        var request = io.raftmq.client.wire.proto.EndTransactionRequest.newBuilder()
-                .setTopicUid(topic.uid())
-                .setPartition(handle.partition())
-                .setProducerGroup(topic.name())
-                .addEnds(TransactionEnd.newBuilder()
-                        .setId(handle.position())
-                        .setDecision(decision)
-                        .setCheck(check))
-                .build();
-        return client.call(Request.of(ApiKey.END_TRANSACTION, request)).thenCompose(response -> {
-            TransactionEnded result = response.header().getResults(0);
-            if (result.getError() == 0) {
-                return CompletableFuture.completedFuture(Statuses.ONLY_OK);
-            }
-            // A local transaction that has committed stays so, however long the check took. A late rollback may
-            // come from a check that ran before the local transaction ended.
-            if (result.getError() == ErrorCode.STALE_CHECK.id()
-                    && decision == TransactionDecision.TRANSACTION_COMMIT
-                    && check != 0) {
-                return end(client, topic, handle, decision, 0);
-            }
-            throw refusal(topic, result);
+            TransactionEnd end = TransactionEnd.newBuilder()
+                    .setId(handle.position())
+                    .setDecision(decision)
+                    .setCheck((int) handle.token())
+                    .build();
+            Client client = rpc.client();
+            return sender.resolve(
+                            new Resolution(topic.group(handle.partition()), topic.name(), client.user(), end, true))
+                    .handleAsync(
+                            (result, thrown) -> {
+                                if (thrown != null) {
+                                    throw Futures.rethrow(thrown);
+                                }
+                                if (result.getError() != 0) {
+                                    throw refusal(topic, result);
+                                }
+                                return Statuses.ONLY_OK;
+                            },
+                            client.loop());
         });
     }
 

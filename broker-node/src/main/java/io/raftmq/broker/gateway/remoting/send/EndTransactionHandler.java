@@ -1,22 +1,20 @@
 package io.raftmq.broker.gateway.remoting.send;
 
-import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.MessageSender;
+import io.raftmq.broker.gateway.common.Resolution;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.lookup.MessageLookup;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
-import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.ids.OffsetId;
-import io.raftmq.client.wire.proto.EndTransactionRequest;
 import io.raftmq.client.wire.proto.TransactionDecision;
 import io.raftmq.client.wire.proto.TransactionEnd;
 import io.raftmq.client.wire.proto.TransactionEnded;
 import io.raftmq.meta.model.Topic;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,13 +30,17 @@ final class EndTransactionHandler implements CommandHandler {
     static final int CODE = 37;
 
     private static final Logger LOG = LoggerFactory.getLogger(EndTransactionHandler.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int COMMIT = 8;
     private static final int ROLLBACK = 12;
     private static final int MAX_WARNINGS_PER_SECOND = 20;
 
+    private final MessageSender sender;
     private long secondStartNanos = System.nanoTime();
     private int warnings;
+
+    EndTransactionHandler(MessageSender sender) {
+        this.sender = sender;
+    }
 
     @Override
     public CompletableFuture<Command> handle(Exchange exchange) {
@@ -98,32 +100,17 @@ final class EndTransactionHandler implements CommandHandler {
                         .topic());
     }
 
-    private static CompletableFuture<Command> end(Exchange exchange, Topic topic, int partition, TransactionEnd end) {
-        EndTransactionRequest header = EndTransactionRequest.newBuilder()
-                .setTopicUid(topic.uid())
-                .setPartition(partition)
-                .setProducerGroup(exchange.request().text("producerGroup"))
-                .addEnds(end)
-                .build();
-        return exchange.call(Request.of(ApiKey.END_TRANSACTION, header).withTimeout(TIMEOUT))
-                .thenCompose(response -> {
-                    TransactionEnded result = response.header().getResults(0);
-                    boolean stale = result.getError() == ErrorCode.STALE_CHECK.id();
-                    // A local transaction that has committed stays so, however long the check took. A late rollback may
-                    // come from a check that ran before the local transaction ended.
-                    if (stale && end.getDecision() == TransactionDecision.TRANSACTION_COMMIT) {
-                        return end(
-                                exchange,
-                                topic,
-                                partition,
-                                end.toBuilder().clearCheck().build());
-                    }
-                    if (result.getError() != 0
-                            && !(stale && end.getDecision() == TransactionDecision.TRANSACTION_UNKNOWN)) {
-                        throw refusal("topic " + topic.name() + ": " + reason(result));
-                    }
-                    return CompletableFuture.completedFuture(exchange.request().success());
-                });
+    private CompletableFuture<Command> end(Exchange exchange, Topic topic, int partition, TransactionEnd end) {
+        Command request = exchange.request();
+        Resolution resolution = new Resolution(
+                topic.group(partition), request.text("producerGroup"), exchange.user(), end, !request.isUnawaited());
+        return exchange.onLoop(sender.resolve(resolution)).thenApply(result -> {
+            boolean stale = result.getError() == ErrorCode.STALE_CHECK.id();
+            if (result.getError() != 0 && !(stale && end.getDecision() == TransactionDecision.TRANSACTION_UNKNOWN)) {
+                throw refusal("topic " + topic.name() + ": " + reason(result));
+            }
+            return request.success();
+        });
     }
 
     private static String reason(TransactionEnded result) {

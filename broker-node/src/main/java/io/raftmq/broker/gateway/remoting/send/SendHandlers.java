@@ -21,7 +21,7 @@ public final class SendHandlers {
         table.register(SendHeader.SEND_MESSAGE_V2, send);
         table.register(SendHeader.SEND_BATCH_MESSAGE, send);
         table.register(SendBackHandler.CODE, new SendBackHandler(context));
-        table.register(EndTransactionHandler.CODE, new EndTransactionHandler());
+        table.register(EndTransactionHandler.CODE, new EndTransactionHandler(context.sender()));
         table.register(RecallHandler.CODE, new RecallHandler(context.topics()));
         ReplyHandler reply = new ReplyHandler(context);
         table.register(ReplyHandler.SEND_REPLY_MESSAGE, reply);
