@@ -455,6 +455,12 @@ public final class LeaderContext {
         polls.tryAll(this, services.monotonicNanos().getAsLong());
     }
 
+    /** As {@link #retryPolls}, after something has changed the {@link Poll#sharesFate fate} of parked polls. */
+    public void recheckPolls() {
+        polls.recheck();
+        retryPolls();
+    }
+
     /**
      * Runs {@code then} on the loop, with this node's leadership proved to be later than now and everything committed
      * before now applied; else fails the call.

@@ -1,5 +1,9 @@
 package io.raftmq.broker.replica.runtime;
 
+import io.raftmq.broker.replica.runtime.PollQueues.Entry;
+import java.util.PriorityQueue;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +24,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A partition's waiting long polls, in order of arrival. No thread waits: they are tried again when something was applied
  * and when the earliest of their times comes. Owned by the partition's loop.
+ *
+ * <p>Once a poll has found nothing, the later ones with its fate are queued behind it, and cost nothing until it leaves or their
+ * deadline comes. Each queued poll has an entry with its fate in {@code waiting}.
  */
 final class ParkedPolls {
     private static final Logger LOG = LoggerFactory.getLogger(ParkedPolls.class);
@@ -27,11 +34,20 @@ final class ParkedPolls {
     /** One whose time has come and that went on waiting is not tried without a pause. */
     private static final long LEAST_NANOS = 1_000_000;
 
+    /** Queued polls are checked for closed calls when that costs this many checks for each pass, or after the interval. */
+    private static final int CHECKS_PER_PASS = 16;
+
+    private static final long CHECK_INTERVAL_NANOS = 1_000_000_000;
+
     private final int bound;
-    private Deque<Poll> waiting = new ArrayDeque<>();
+    private final PollQueues queued = new PollQueues();
+    private Deque<Entry> waiting = new ArrayDeque<>();
     /** Counted only at the bound, and again after polls have left. */
     private final Map<String, Integer> byGroup = new HashMap<>();
 
+    private long arrivals;
+    private long checkCredit;
+    private long checkedNanos;
     private volatile int size;
 
     ParkedPolls(int bound) {
@@ -40,10 +56,10 @@ final class ParkedPolls {
 
     /** Parks a poll; at the bound it returns false. */
     boolean park(Poll poll) {
-        if (waiting.size() >= bound) {
+        if (waiting.size() + queued.size() >= bound) {
             return false;
         }
-        waiting.add(poll);
+        add(poll);
         changed();
         return true;
     }
@@ -51,23 +67,37 @@ final class ParkedPolls {
     /** At the bound: parks the poll in place of the newest one of a group that has more. Returns the one that is left without a place. */
     Poll displace(Poll poll) {
         if (byGroup.isEmpty()) {
-            waiting.forEach(each -> byGroup.merge(groupOf(each), 1, Integer::sum));
+            Stream.concat(waiting.stream(), queued.stream()).forEach(each -> byGroup.merge(groupOf(each.fate()), 1, Integer::sum));
         }
         Map.Entry<String, Integer> largest = Collections.max(byGroup.entrySet(), Map.Entry.comparingByValue());
-        if (largest.getValue() <= byGroup.getOrDefault(groupOf(poll), 0) + 1) {
+        if (largest.getValue() <= byGroup.getOrDefault(groupOf(poll.sharesFate()), 0) + 1) {
             return poll;
         }
-        for (Iterator<Poll> newestFirst = waiting.descendingIterator(); newestFirst.hasNext(); ) {
-            Poll displaced = newestFirst.next();
-            if (groupOf(displaced).equals(largest.getKey())) {
+        Entry displaced = takeNewest(largest.getKey());
+        if (displaced == null) {
+            return poll;
+        }
+        add(poll);
+        byGroup.merge(largest.getKey(), -1, Integer::sum);
+        byGroup.merge(groupOf(poll.sharesFate()), 1, Integer::sum);
+        return displaced.poll();
+    }
+
+    /** Queued polls go first, so that none loses the poll that it waits behind. */
+    private @Nullable Entry takeNewest(String group) {
+        Entry newest = queued.takeNewest(group);
+        for (Iterator<Entry> newestFirst = waiting.descendingIterator(); newest == null && newestFirst.hasNext(); ) {
+            Entry entry = newestFirst.next();
+            if (groupOf(entry.fate()).equals(group)) {
                 newestFirst.remove();
-                waiting.add(poll);
-                byGroup.merge(groupOf(displaced), -1, Integer::sum);
-                byGroup.merge(groupOf(poll), 1, Integer::sum);
-                return displaced;
+                newest = entry;
             }
         }
-        return poll;
+        return newest;
+    }
+
+    private void add(Poll poll) {
+        waiting.add(new Entry(poll, arrivals++, poll.sharesFate()));
     }
 
     /** Parks a poll. At the bound, it or the one that it displaces is answered. */
@@ -84,12 +114,12 @@ final class ParkedPolls {
     }
 
     /** Polls that wait each for itself, such as reads by offset, count as one group. */
-    private static String groupOf(Poll poll) {
-        return Objects.requireNonNullElse(poll.sharesFate(), "");
+    private static String groupOf(@Nullable String fate) {
+        return Objects.requireNonNullElse(fate, "");
     }
 
     private void changed() {
-        size = waiting.size();
+        size = waiting.size() + queued.size();
         byGroup.clear();
     }
 
@@ -102,30 +132,60 @@ final class ParkedPolls {
         return bound;
     }
 
-    /** Tries every poll; those that go on waiting keep their order. Polls whose asker is gone are dropped unanswered. */
+    /** Makes the next pass check every queued poll. Needed when a poll's fate has changed outside its own attempt. */
+    void recheck() {
+        checkCredit = Integer.MAX_VALUE;
+    }
+
+    /** Tries each poll that may find something or has expired, in order of arrival. Those with a closed call are dropped. */
     void tryAll(LeaderContext context, long nowNanos) {
         if (waiting.isEmpty()) {
             return;
         }
-        Queue<Poll> before = waiting;
+        Queue<Entry> before = waiting;
         waiting = new ArrayDeque<>();
+        Queue<Entry> woken = takeDue(nowNanos);
         Set<String> hopeless = new HashSet<>();
-        for (Poll poll : before) {
-            if (!poll.call().isOpen()) {
-                poll.call().abandon();
-                continue;
-            }
-            boolean last = poll.deadlineNanos() - nowNanos <= 0;
-            if (!last && poll.sharesFate() != null && hopeless.contains(poll.sharesFate())) {
-                waiting.add(poll);
-            } else if (attempt(poll, context, last) == Poll.Attempt.WAITING) {
-                waiting.add(poll);
-                if (poll.sharesFate() != null) {
-                    hopeless.add(poll.sharesFate());
-                }
+        while (!before.isEmpty() || !woken.isEmpty()) {
+            boolean wokenFirst = before.isEmpty()
+                    || (!woken.isEmpty() && woken.element().arrival() < before.element().arrival());
+            Entry entry = (wokenFirst ? woken : before).remove();
+            visit(entry.current(), hopeless, context, nowNanos);
+            String fate = entry.fate();
+            if (fate != null && !hopeless.contains(fate)) {
+                queued.takeOldest(fate, woken::add);
             }
         }
         changed();
+    }
+
+    private Queue<Entry> takeDue(long nowNanos) {
+        Queue<Entry> due = new PriorityQueue<>(PollQueues.BY_ARRIVAL);
+        queued.takeExpired(nowNanos, due::add);
+        checkCredit += CHECKS_PER_PASS;
+        if (queued.size() > 0 && (checkCredit >= queued.size() || nowNanos - checkedNanos >= CHECK_INTERVAL_NANOS)) {
+            checkCredit = 0;
+            checkedNanos = nowNanos;
+            queued.takeIf(entry -> !entry.poll().call().isOpen() || !entry.isCurrent(), due::add);
+        }
+        return due;
+    }
+
+    /** @param hopeless the fates for which this pass has found nothing */
+    private void visit(Entry entry, Set<String> hopeless, LeaderContext context, long nowNanos) {
+        Poll poll = entry.poll();
+        boolean last = poll.deadlineNanos() - nowNanos <= 0;
+        if (!poll.call().isOpen()) {
+            poll.call().abandon();
+        } else if (!last && hopeless.contains(entry.fate())) {
+            queued.add(entry);
+        } else if (attempt(poll, context, last) == Poll.Attempt.WAITING) {
+            Entry tried = entry.current();
+            waiting.add(tried);
+            if (tried.fate() != null) {
+                hopeless.add(tried.fate());
+            }
+        }
     }
 
     /** One that meets a fault keeps neither the others nor the partition from going on. */
@@ -145,9 +205,10 @@ final class ParkedPolls {
      * @param nanosUntil how long it is until a moment of group time
      */
     long nanosToNext(long nowNanos, LongUnaryOperator nanosUntil) {
-        long next = Long.MAX_VALUE;
+        long next = queued.nanosToDeadline(nowNanos);
         Set<String> fates = new HashSet<>();
-        for (Poll poll : waiting) {
+        for (Entry entry : waiting) {
+            Poll poll = entry.poll();
             next = Math.min(next, Math.max(0, poll.deadlineNanos() - nowNanos));
             long at = poll.retryAtMs();
             // Of those that share a fate only the first is sure to have been tried: the others' times may be long past.
@@ -161,9 +222,10 @@ final class ParkedPolls {
 
     /** Takes all of them out. */
     void drain(Consumer<Poll> taker) {
-        List<Poll> all = new ArrayList<>(waiting);
+        List<Entry> all = new ArrayList<>(waiting);
+        queued.takeIf(entry -> true, all::add);
         waiting.clear();
         changed();
-        all.forEach(taker);
+        all.forEach(entry -> taker.accept(entry.poll()));
     }
 }

@@ -20,7 +20,10 @@ public interface Poll {
     /** Group time in ms at which a new try makes sense though nothing was stored; Long.MAX_VALUE if never. */
     long retryAtMs();
 
-    /** Polls with the same value find nothing where one of them found nothing: a consumer group's name; null = none. */
+    /**
+     * Polls with the same value find nothing where one of them found nothing: a consumer group's name; null = none. A poll that has
+     * one changes its deadline only in an attempt. If the value changes outside one, call {@link LeaderContext#recheckPolls}.
+     */
     @Nullable
     String sharesFate();
 

@@ -50,7 +50,7 @@ final class ReceiveHandler implements ApiHandler<ReceiveRequest> {
         if (partition != null && asked.getCancel()) {
             cancelled.add(asked.getCancelId());
             partition.submit(call, leader -> {
-                leader.retryPolls();
+                leader.recheckPolls();
                 call.answer(ReceiveResponse.newBuilder().setCancelled(true).build());
             });
         } else if (partition != null
