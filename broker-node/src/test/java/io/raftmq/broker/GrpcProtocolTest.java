@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
+import io.raftmq.broker.gateway.grpc.codec.Statuses;
 import io.raftmq.broker.gateway.grpc.proto.AckMessageResponse;
 import io.raftmq.broker.gateway.grpc.proto.Address;
 import io.raftmq.broker.gateway.grpc.proto.ClientType;
@@ -430,6 +431,45 @@ class GrpcProtocolTest {
                         .getSystemProperties()
                         .getDeliveryAttempt())
                 .isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA, true, 2",
+        "GO, true, 2",
+        "DOTNET, true, 2",
+        "HTTP, true, 2",
+        "PYTHON, true, 2",
+        "CPP, true, 3",
+        "RUST, true, 3",
+        "JAVA, false, 3"
+    })
+    void onlyAPushConsumerThatWouldFillItsCacheGetsLessThanItAsksFor(String language, boolean push, int delivered)
+            throws Exception {
+        probe.headers.put("x-mq-language", language);
+        sendThree();
+        assertThat(probe.receive(requests.receive().setAutoRenew(push).setBatchSize(3)))
+                .hasSize(delivered);
+    }
+
+    @Test
+    void theLastSlotOfACacheIsFilledEvenIfNothingIsAcked() throws Exception {
+        probe.headers.put("x-mq-language", "JAVA");
+        sendThree();
+        ReceiveMessageRequest.Builder push = requests.receive().setAutoRenew(true);
+        probe.receive(push.setBatchSize(3));
+
+        GrpcProbe.Call paused =
+                probe.open("ReceiveMessage", push.setBatchSize(1).build());
+        paused.end();
+        assertThat(paused.responses).containsExactly(Statuses.ONLY_OK.toByteArray());
+        assertThat(probe.receive(push)).hasSize(1);
+    }
+
+    private void sendThree() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            assertThat(probe.code("SendMessage", requests.send(PLAIN))).isEqualTo(Code.OK);
+        }
     }
 
     @Test

@@ -1,9 +1,6 @@
 package io.raftmq.broker.replica.runtime;
 
 import io.raftmq.broker.replica.runtime.PollQueues.Entry;
-import java.util.PriorityQueue;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,10 +11,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +67,8 @@ final class ParkedPolls {
     /** At the bound: parks the poll in place of the newest one of a group that has more. Returns the one that is left without a place. */
     Poll displace(Poll poll) {
         if (byGroup.isEmpty()) {
-            Stream.concat(waiting.stream(), queued.stream()).forEach(each -> byGroup.merge(groupOf(each.fate()), 1, Integer::sum));
+            Stream.concat(waiting.stream(), queued.stream())
+                    .forEach(each -> byGroup.merge(groupOf(each.fate()), 1, Integer::sum));
         }
         Map.Entry<String, Integer> largest = Collections.max(byGroup.entrySet(), Map.Entry.comparingByValue());
         if (largest.getValue() <= byGroup.getOrDefault(groupOf(poll.sharesFate()), 0) + 1) {
@@ -148,7 +149,8 @@ final class ParkedPolls {
         Set<String> hopeless = new HashSet<>();
         while (!before.isEmpty() || !woken.isEmpty()) {
             boolean wokenFirst = before.isEmpty()
-                    || (!woken.isEmpty() && woken.element().arrival() < before.element().arrival());
+                    || (!woken.isEmpty()
+                            && woken.element().arrival() < before.element().arrival());
             Entry entry = (wokenFirst ? woken : before).remove();
             visit(entry.current(), hopeless, context, nowNanos);
             String fate = entry.fate();

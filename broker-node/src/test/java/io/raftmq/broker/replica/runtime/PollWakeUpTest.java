@@ -127,7 +127,10 @@ class PollWakeUpTest {
         all.removeIf(poll -> poll.abandoned || answered.contains(poll));
         assertThat(parked.size()).isEqualTo(all.size());
         assertThat(parked.nanosToNext(now, at -> at))
-                .isEqualTo(all.stream().mapToLong(poll -> poll.deadlineNanos - now).min().orElse(Long.MAX_VALUE));
+                .isEqualTo(all.stream()
+                        .mapToLong(poll -> poll.deadlineNanos - now)
+                        .min()
+                        .orElse(Long.MAX_VALUE));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 
 /**
  * Keeps a push consumer's messages invisible while it works on them or on those before them. Clients queue what they receive, and do
@@ -56,6 +57,7 @@ final class AutoRenewal {
         final Lease lease;
         final int leaseMs;
         final long deliveredMs;
+        final IntConsumer released;
         final BitSet settled = new BitSet();
         int left;
         long outcomeMs = Long.MIN_VALUE;
@@ -66,10 +68,11 @@ final class AutoRenewal {
         int intervalMs;
         boolean renewing;
 
-        Held(Key key, Lease lease, int leaseMs, long nowMs) {
+        Held(Key key, Lease lease, int leaseMs, IntConsumer released, long nowMs) {
             this.key = key;
             this.lease = lease;
             this.leaseMs = leaseMs;
+            this.released = released;
             this.left = lease.getCount();
             this.deliveredMs = nowMs;
             this.sinceMs = nowMs;
@@ -102,8 +105,9 @@ final class AutoRenewal {
         return pace.room();
     }
 
-    void add(Source source, Lease lease, boolean lane, long nowMs) {
-        Held added = new Held(new Key(source, lease.getLeaseId()), lease, lane ? LANE_LEASE_MS : LEASE_MS, nowMs);
+    void add(Source source, Lease lease, boolean lane, IntConsumer released, long nowMs) {
+        Held added =
+                new Held(new Key(source, lease.getLeaseId()), lease, lane ? LANE_LEASE_MS : LEASE_MS, released, nowMs);
         held.add(added);
         byLease.computeIfAbsent(added.key, key -> new ArrayList<>(1)).add(added);
         pace.delivered(added.left);
@@ -229,5 +233,6 @@ final class AutoRenewal {
     private void release(Held each, int messages, boolean done) {
         each.left -= messages;
         pace.released(messages, done);
+        each.released.accept(messages);
     }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -112,11 +113,12 @@ public final class LeaseConsumer {
      * Renews what a receive with {@link Demand#RENEWED} delivers, until it is settled or overdue.
      *
      * @param lanes the indexes of the leases whose messages have a message group
+     * @param released is told each number of them that the consumer no longer holds
      */
-    public void hold(Leased leased, BitSet lanes) {
+    public void hold(Leased leased, BitSet lanes, IntConsumer released) {
         long nowMs = client.nowMs();
         for (int i = 0; i < leased.leases().size(); i++) {
-            renewal.add(leased.source(), leased.leases().get(i), lanes.get(i), nowMs);
+            renewal.add(leased.source(), leased.leases().get(i), lanes.get(i), released, nowMs);
         }
     }
 

@@ -20,6 +20,8 @@ public final class GroupMember implements Client.Role {
 
     private static final int MAX_BYTES = 1 << 20;
 
+    private static final int MAX_CACHES = 8 * LeaseConsumer.MAX_TOPICS;
+
     private record Queue(String topic, int id) {}
 
     private record Attempt(String id, Runnable handBack) {}
@@ -33,6 +35,7 @@ public final class GroupMember implements Client.Role {
     /** The last receive of each queue that delivered messages. */
     private final Map<Queue, Attempt> attempts = new HashMap<>();
 
+    private final Map<Queue, ClientCache> caches = new HashMap<>();
     private final Map<String, PushFilter> pushFilters = new HashMap<>();
 
     private GroupMember(Client client, String group) {
@@ -95,6 +98,14 @@ public final class GroupMember implements Client.Role {
     public void close() {
         client.server().progress().remove(consumer);
         consumer.close();
+    }
+
+    /** For a push consumer's queue. Beyond the limit, nothing is remembered from one receive to the next. */
+    ClientCache cache(ReceiveTerms terms) {
+        Queue queue = new Queue(terms.topic().getName(), terms.queue());
+        return caches.size() < MAX_CACHES || caches.containsKey(queue)
+                ? caches.computeIfAbsent(queue, added -> new ClientCache())
+                : new ClientCache();
     }
 
     void delivered(ReceiveTerms terms, Runnable handBack) {

@@ -9,6 +9,7 @@ import io.raftmq.broker.gateway.common.lease.Source;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
+import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
 import io.raftmq.client.wire.proto.Lease;
 import java.util.List;
@@ -22,7 +23,35 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
     /** Completes once the call is answered, or fails with what to answer. */
     CompletableFuture<Void> run() {
         member.handBackIfRepeated(terms);
-        Demand demand = terms.demand(member.filterFor(terms), rpc.remainingMs(Long.MAX_VALUE));
+        Client client = rpc.client();
+        if (!terms.isPush() || !client.asksByCacheRoom()) {
+            return receive(terms.batchSize(), 0);
+        }
+        long startMs = client.nowMs();
+        ClientCache cache = member.cache(terms);
+        ClientCache.Plan plan = cache.plan(terms.batchSize(), terms.waitMs(), startMs);
+        if (plan.pauseMs() == 0) {
+            return receive(plan.maxMessages(), 0);
+        }
+        CompletableFuture<Boolean> pause = cache.room();
+        var timer = client.later(plan.pauseMs(), () -> pause.complete(true));
+        rpc.onCancel(() -> pause.complete(false));
+        rpc.onStop(() -> pause.complete(false));
+        // In a task of its own, so that the responses to the acks leave first: only they free the client's cache.
+        return pause.thenComposeAsync(
+                wanted -> {
+                    timer.cancel(false);
+                    if (wanted && plan.maxMessages() > 0 && rpc.isOpen() && client.isOpen()) {
+                        return receive(plan.maxMessages(), client.nowMs() - startMs);
+                    }
+                    rpc.respond(Statuses.ONLY_OK); // Go's client would wait 20 ms after EMPTY
+                    return CompletableFuture.completedFuture(null);
+                },
+                client.loop());
+    }
+
+    private CompletableFuture<Void> receive(int maxMessages, long pausedMs) {
+        Demand demand = terms.demand(member.filterFor(terms), maxMessages, pausedMs, rpc.remainingMs(Long.MAX_VALUE));
         Receive receive = member.consumer().receive(demand, rpc::isOpen, rpc.memory());
         if (!terms.isPush() && rpc.client().isJava()) {
             member.consumer().countTurn(terms.topic().getName());
@@ -70,7 +99,9 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
             return;
         }
         if (terms.isPush()) {
-            consumer.hold(leased, delivery.lanes());
+            ClientCache cache = member.cache(terms);
+            leases.forEach(lease -> cache.delivered(lease.getCount()));
+            consumer.hold(leased, delivery.lanes(), cache::released);
             member.delivered(terms, handBack);
         }
         rpc.onCancel(handBack);

@@ -81,14 +81,15 @@ record ReceiveTerms(
     }
 
     /** A push consumer's threads would process the messages of a message group side by side, so it gets one at a time. */
-    Demand demand(String currentFilter, long deadlineMs) {
-        long graceMs = Math.max(0, Math.min(MAX_GRACE_MS, deadlineMs - MARGIN_MS - waitMs));
+    Demand demand(String currentFilter, int maxMessages, long pausedMs, long deadlineMs) {
+        long leftMs = Math.max(0, waitMs - pausedMs);
+        long graceMs = Math.max(0, Math.min(MAX_GRACE_MS, deadlineMs - MARGIN_MS - leftMs));
         return new Demand(
                 Map.of(topic.getName(), currentFilter),
-                batchSize,
+                maxMessages,
                 isPush() ? 1 : batchSize,
                 isPush() ? Demand.RENEWED : invisibleMs,
-                waitMs,
+                leftMs,
                 graceMs);
     }
 }

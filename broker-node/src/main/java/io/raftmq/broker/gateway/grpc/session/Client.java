@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,13 @@ public final class Client implements LeaseClient {
 
     public boolean isCpp() {
         return software.startsWith("CPP");
+    }
+
+    /** Whether its push consumer asks for what fits in its cache. C++ and Rust ask for a fixed number. Node.js calls itself HTTP. */
+    public boolean asksByCacheRoom() {
+        return isJava()
+                || isPython()
+                || Stream.of("GO", "DOTNET", "HTTP", "NODE").anyMatch(software::startsWith);
     }
 
     public boolean isJava() {

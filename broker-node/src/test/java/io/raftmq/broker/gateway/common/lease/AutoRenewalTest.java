@@ -24,6 +24,7 @@ class AutoRenewalTest {
     private final ArrayDeque<Job> queue = new ArrayDeque<>();
     private long nowMs;
     private long offset;
+    private long released;
     private final AutoRenewal renewal = new AutoRenewal((source, lease, ms) -> CompletableFuture.completedFuture(
             deadlines.computeIfPresent(lease.getLeaseId(), (id, at) -> at > nowMs ? nowMs + ms : null) != null));
 
@@ -43,6 +44,7 @@ class AutoRenewalTest {
             }
         }
         assertThat(busy).isEqualTo(threads);
+        assertThat(released).isEqualTo(offset - queue.size());
     }
 
     @Test
@@ -73,7 +75,7 @@ class AutoRenewalTest {
         AutoRenewal other = new AutoRenewal((source, lease, ms) -> CompletableFuture.completedFuture(true));
         deliver(1);
         pass(secondsLater);
-        other.add(SOURCE, Lease.newBuilder().setCount(5).build(), false, nowMs);
+        other.add(SOURCE, Lease.newBuilder().setCount(5).build(), false, messages -> {}, nowMs);
         for (int second = 1; second <= 5 * 80; second++) {
             pass(1);
             other.tick(TIMEOUT_MS, nowMs);
@@ -117,6 +119,7 @@ class AutoRenewalTest {
                         .setLeaseId(id)
                         .build(),
                 false,
+                messages -> released += messages,
                 nowMs);
         for (int i = 0; i < count; i++) {
             queue.add(new Job(offset++, id));
