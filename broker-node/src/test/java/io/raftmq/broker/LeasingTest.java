@@ -258,7 +258,7 @@ class LeasingTest {
                             .as(ReceiveResponse.parser())
                             .getLeasesList())
                     .extracting(lease -> lease.getFirstOffset())
-                    .containsExactly(4L, 6L, 5L, 7L);
+                    .containsExactly(4L, 5L, 6L, 7L);
         }
         assertThat(appliedIndex(uid)).isEqualTo(before + 1);
     }

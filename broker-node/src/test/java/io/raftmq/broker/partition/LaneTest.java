@@ -79,6 +79,19 @@ class LaneTest {
     }
 
     @Test
+    void lanesShareTheBatchesOfAReceiveWhoseBytesAreSpent() {
+        for (int batch = 0; batch < 3; batch++) {
+            produce(lane(7), lane(8), lane(9));
+        }
+        partition.ack(0, 3, lease(receive(1), 0));
+        ReceiveRequest oneBatch =
+                partition.receiveRequest(100).setLaneRun(16).setMaxBytes(1).build();
+        Received next = partition.committed(partition.leader.decideReceive(oneBatch, partition.now));
+        assertThat(offsets(next)).containsExactly(3L, 4L, 5L);
+        assertThat(next.batches()).hasSize(1);
+    }
+
+    @Test
     void whatAnAckFreesIsLeasedInItsEntryAndDeliveredAfterItsCommit() {
         produce(lane(7), lane(7));
         Received first = receive(0);

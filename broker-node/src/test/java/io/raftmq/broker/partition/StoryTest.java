@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.format.StoryLayout;
 import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.deadletter.DeadReason;
 import io.raftmq.broker.partition.model.story.Event;
 import io.raftmq.broker.partition.model.story.EventKind;
@@ -45,6 +46,20 @@ class StoryTest {
 
     private List<EventKind> kinds(long offset) {
         return story(offset).events().stream().map(Event::kind).toList();
+    }
+
+    @Test
+    void neighboursOfDifferentLanesShareEventsFromLevel4() {
+        for (int level : List.of(3, 4)) {
+            TestPartition at = new TestPartition(PartitionLimits.DEFAULT, level);
+            var lanes = List.of(TestBatches.lane(7), TestBatches.lane(8), TestBatches.lane(9));
+            at.committed(at.leader.decideProduce(TestBatches.with(lanes), at.now));
+            at.ack(0, 3, at.receive(3).leases().get(0).leaseId());
+            List<Event> events =
+                    Objects.requireNonNull(at.machine.stories().of(GROUP, 1)).events();
+            assertThat(events).extracting(Event::kind).containsExactly(EventKind.LEASED, EventKind.ACKED);
+            assertThat(events).extracting(Event::count).containsOnly(level == 4 ? 3 : 1);
+        }
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("FutureReturnValueIgnored") // the tests mostly look at the requests
 class LaneAcksTest {
     private static final Duration LONG = Duration.ofHours(1);
 

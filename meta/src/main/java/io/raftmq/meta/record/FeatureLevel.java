@@ -88,7 +88,7 @@ public final class FeatureLevel {
     /** From here on deleting a group also deletes its retry topic. */
     public static final int RETRY_TOPIC_DELETION = 4;
 
-    /** From here on partitions count what became of each group's messages: its ledger. Large partitions also keep more trace events. */
+    /** From here on partitions count what became of each group's messages: its ledger. Large partitions also keep more trace events, and message groups need fewer. */
     public static final int LEDGERS = 4;
 
     /** From here on an operator can empty a topic, or trim it to an offset or a time. */

@@ -9,6 +9,7 @@ import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.state.QueueIndex;
 import io.raftmq.client.wire.BatchTraits;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,18 +40,29 @@ final class DuePlan {
         this.budget = budget;
     }
 
-    /** Takes these due runs of {@code group}. */
+    /** Takes these due runs of {@code group}. Lanes go on when the bytes are spent, or each would read the same batches again. */
     void take(ConsumerGroup group, List<Run> due) {
         for (Run run : filter == null ? due : filter.select(due, budget.messagesLeft())) {
             if (run.lane() == 0) {
-                take(group, run.first(), run.end(), again);
-            } else if (group.lanes().head(run.lane()) == run.first()) {
+                if (!budget.isSpent()) {
+                    take(group, run.first(), run.end(), again);
+                }
+            } else if (budget.mayTake(run.first()) && group.lanes().head(run.lane()) == run.first()) {
                 takeLane(group, run);
             }
-            if (budget.isSpent()) {
-                return;
+            if (budget.messagesLeft() == 0) {
+                break;
             }
         }
+        joinLanes();
+    }
+
+    /** Interleaved lanes together are a few ranges, which makes the record short. */
+    private void joinLanes() {
+        List<OffsetRange> byOffset = new ArrayList<>(lanesAgain);
+        byOffset.sort(Comparator.comparingLong(OffsetRange::first));
+        lanesAgain.clear();
+        byOffset.forEach(range -> add(lanesAgain, range.first(), range.count()));
     }
 
     /** The head of a lane, and what follows it there as far as one receiver may have it. */
@@ -58,7 +70,8 @@ final class DuePlan {
         if (take(group, head.first(), head.first() + 1, lanesAgain) == 0) {
             return;
         }
-        for (OffsetRange behind : group.lanes().behind(head.lane(), head.first(), delivery.laneRun() - 1)) {
+        int most = Math.min(delivery.laneRun() - 1, budget.messagesLeft());
+        for (OffsetRange behind : group.lanes().behind(head.lane(), head.first(), most)) {
             long end = filter == null ? behind.end() : behind.first() + filter.countWanted(behind);
             if (hasExpired(group, behind) || take(group, behind.first(), end, lanesAgain) < behind.count()) {
                 return;
@@ -81,7 +94,7 @@ final class DuePlan {
     private int take(ConsumerGroup group, long from, long to, List<OffsetRange> into) {
         int taken = 0;
         long offset = from;
-        while (offset < to && !budget.isSpent()) {
+        while (offset < to && budget.mayTake(offset)) {
             Located at = locate(group, offset);
             if (at == null) {
                 if (places.hasLeft(group, offset)) {

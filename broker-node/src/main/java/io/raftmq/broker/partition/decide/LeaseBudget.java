@@ -4,6 +4,7 @@ import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.state.SentOnce;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -22,9 +23,18 @@ final class LeaseBudget {
         bytesLeft = maxBytes;
     }
 
-    /** Whether nothing more can be taken. */
+    /** Whether the messages or the bytes are used up. */
     boolean isSpent() {
         return full || messagesLeft == 0;
+    }
+
+    /** Whether that message may still fit. Once the bytes are spent, only those in batches that are read anyway do. */
+    boolean mayTake(long offset) {
+        if (!full) {
+            return messagesLeft > 0;
+        }
+        Map.Entry<Long, QueueEntry> read = batches.floorEntry(offset);
+        return messagesLeft > 0 && read != null && offset < read.getValue().endOffset();
     }
 
     int messagesLeft() {
@@ -37,7 +47,7 @@ final class LeaseBudget {
 
     /** Takes messages of {@code batch} in [from, to), from the first on; answers how many. */
     int take(QueueEntry batch, long from, long to) {
-        if (isSpent()) {
+        if (!mayTake(from)) {
             return 0;
         }
         if (!batches.containsKey(batch.baseOffset())) {

@@ -15,6 +15,7 @@ import io.raftmq.broker.partition.model.story.LastFailure;
 import io.raftmq.broker.partition.model.story.Members;
 import io.raftmq.broker.partition.model.story.Notes;
 import io.raftmq.broker.partition.state.PartitionState.At;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -40,17 +41,20 @@ final class Storyteller {
 
     /** A cursor went on from {@code first}. What a priority's own cursor goes over was not meant for it, and is not told. */
     void advanced(ConsumerGroup group, long first, Advance record, At at, Changes changes) {
+        if (!isTold(group, changes)) {
+            return;
+        }
+        List<Event> events = new ArrayList<>();
         long offset = first;
         for (Segment segment : record.segments()) {
             int count = (int) Math.min(Integer.MAX_VALUE, segment.count());
             switch (segment.fate()) {
-                case LEASED -> leased(group, offset, count, record.member(), at, changes);
-                case ACKED ->
-                    tell(group, Event.of(EventKind.ACKED, offset, count, at.timeMs(), Members.NOBODY, 0), changes);
+                case LEASED -> add(events, Event.of(EventKind.LEASED, offset, count, at.timeMs(), record.member(), 1));
+                case ACKED -> add(events, Event.of(EventKind.ACKED, offset, count, at.timeMs(), Members.NOBODY, 0));
                 case PASSED, FILTERED, EXPIRED -> {
                     if (record.priority() == 0) {
                         Event passed = Event.of(EventKind.PASSED, offset, count, at.timeMs(), Members.NOBODY, 0);
-                        tell(group, passed, changes);
+                        events.add(passed);
                     }
                 }
                 case PARKED, WAITING -> {
@@ -59,6 +63,7 @@ final class Storyteller {
             }
             offset += segment.count();
         }
+        events.forEach(event -> tell(group, event, changes));
     }
 
     /** Messages are about to be done with; the table has them still. */
@@ -67,7 +72,7 @@ final class Storyteller {
             for (OffsetRange range : ranges) {
                 List<Run> parts = group.outstanding().within(range.first(), range.end());
                 forgetFailures(group, parts, changes);
-                parts.forEach(part -> tell(group, of(kind, part, at), changes));
+                tellRuns(group, kind, parts, at, changes);
                 if (parts.isEmpty()) { // under a lease that was lost with its leader
                     tell(group, Event.of(kind, range.first(), (int) range.count(), at.timeMs(), 0, 0), changes);
                 }
@@ -142,10 +147,25 @@ final class Storyteller {
     private void tellEach(ConsumerGroup group, EventKind kind, List<OffsetRange> ranges, At at, Changes changes) {
         if (isTold(group, changes)) {
             for (OffsetRange range : ranges) {
-                for (Run part : group.outstanding().within(range.first(), range.end())) {
-                    tell(group, of(kind, part, at), changes);
-                }
+                tellRuns(group, kind, group.outstanding().within(range.first(), range.end()), at, changes);
             }
+        }
+    }
+
+    private void tellRuns(ConsumerGroup group, EventKind kind, List<Run> runs, At at, Changes changes) {
+        List<Event> events = new ArrayList<>(1);
+        runs.forEach(run -> add(events, of(kind, run, at)));
+        events.forEach(event -> tell(group, event, changes));
+    }
+
+    /** Neighbours of different lanes share an event. Ledgers begin at feature level 4; until then replay must store what 0.2.0 stores. */
+    private void add(List<Event> events, Event next) {
+        int last = events.size() - 1;
+        Event joined = last >= 0 && head.keepsLedgers() ? events.get(last).with(next) : null;
+        if (joined == null) {
+            events.add(next);
+        } else {
+            events.set(last, joined);
         }
     }
 

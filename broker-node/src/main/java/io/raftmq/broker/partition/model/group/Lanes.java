@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -59,6 +60,19 @@ public final class Lanes {
             touched.add(run.lane());
             count(run, -1);
         }
+    }
+
+    /** The run is about to be overwritten by one that is {@link #added} at its offset. */
+    void uncount(Run run) {
+        if (run.lane() != 0) {
+            count(run, -1);
+        }
+    }
+
+    /** The resident runs of a lane, to be read only. */
+    NavigableMap<Long, Run> byOffset(long lane) {
+        TreeMap<Long, Run> ofLane = byLane.get(lane);
+        return ofLane == null ? Collections.emptyNavigableMap() : ofLane;
     }
 
     private void count(Run run, int sign) {
@@ -195,7 +209,9 @@ public final class Lanes {
             Run next = head.part(head.first(), head.first() + 1);
             table.replace(next, next.waiting(next.attempt(), readyAtMs), changes);
         } else if (head.leased()) {
-            alignFront(head, front(head, ofLane), changes);
+            if (ofLane.size() > 1) {
+                alignFront(head, front(head, ofLane), changes);
+            }
         } else {
             List<Run> behind = front(head, ofLane);
             if (head.count() > 1) {

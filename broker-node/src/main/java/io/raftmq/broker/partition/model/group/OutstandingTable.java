@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.model.group;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -164,7 +165,7 @@ public final class OutstandingTable {
     /** As {@link #within(long, long, int)}, of the resident runs only. */
     List<Run> residentWithin(long from, long to, int most) {
         List<Run> parts = new ArrayList<>();
-        for (Run run : overlapping(from, to).values()) {
+        for (Run run : overlapping(from, to)) {
             if (parts.size() == most) {
                 break;
             }
@@ -179,7 +180,7 @@ public final class OutstandingTable {
             return false;
         }
         long covered = from;
-        for (Run run : overlapping(from, to).values()) {
+        for (Run run : overlapping(from, to)) {
             if (run.first() > covered) {
                 return true;
             }
@@ -190,7 +191,7 @@ public final class OutstandingTable {
 
     /** Spills the resident retries that overlap [from, to), whole and with their lanes. */
     void spill(long from, long to, Changes changes) {
-        for (Run run : new ArrayList<>(overlapping(from, to).values())) {
+        for (Run run : new ArrayList<>(overlapping(from, to))) {
             if (run.isFailed() && byOffset.containsKey(run.first())) {
                 List<Run> together = run.lane() == 0 ? List.of(run) : lanes.residentRuns(run.lane());
                 for (Run each : together) {
@@ -241,14 +242,19 @@ public final class OutstandingTable {
         join(run, changes);
     }
 
+    /** The resident runs among which this one may have a neighbour to join. */
+    private NavigableMap<Long, Run> joinable(Run run) {
+        return run.lane() == 0 ? byOffset : lanes.byOffset(run.lane());
+    }
+
     private void join(Run run, Changes changes) {
         Run joined = run;
-        Map.Entry<Long, Run> before = byOffset.lowerEntry(run.first());
+        Map.Entry<Long, Run> before = joinable(run).lowerEntry(run.first());
         if (before != null && before.getValue().joins(joined)) {
             delete(before.getValue());
             joined = before.getValue().with(joined);
         }
-        Run after = byOffset.get(run.end());
+        Run after = joinable(run).get(run.end());
         if (after != null && joined.joins(after)) {
             delete(after);
             changes.removed(after.first());
@@ -280,7 +286,7 @@ public final class OutstandingTable {
     }
 
     private List<Run> cutResident(long from, long to, Changes changes) {
-        List<Run> hit = new ArrayList<>(overlapping(from, to).values());
+        List<Run> hit = new ArrayList<>(overlapping(from, to));
         List<Run> parts = new ArrayList<>(hit.size());
         for (Run run : hit) {
             delete(run);
@@ -299,14 +305,37 @@ public final class OutstandingTable {
 
     /** Puts {@code now} in the place of {@code before}, which is a part of one run. */
     void replace(Run before, Run now, Changes changes) {
-        cut(before.first(), before.end(), changes);
-        add(now, changes);
+        if (canOverwrite(before, now)) {
+            unindex(before);
+            lanes.uncount(before);
+            insert(now);
+            changes.put(now);
+        } else {
+            cut(before.first(), before.end(), changes);
+            add(now, changes);
+        }
     }
 
-    private NavigableMap<Long, Run> overlapping(long from, long to) {
+    /** Whether nothing is split, joined or spilled, as is usual with interleaved lanes. The trees by offset then keep their shape. */
+    private boolean canOverwrite(Run before, Run now) {
+        if (!spilled.isEmpty()) {
+            return false;
+        }
+        NavigableMap<Long, Run> runs = joinable(now);
+        Map.Entry<Long, Run> previous = runs.lowerEntry(now.first());
+        Run next = runs.get(now.end());
+        return before.equals(runs.get(now.first()))
+                && (previous == null || !previous.getValue().joins(now))
+                && (next == null || !now.joins(next));
+    }
+
+    private Collection<Run> overlapping(long from, long to) {
         Map.Entry<Long, Run> floor = byOffset.floorEntry(from);
+        if (floor != null && from < to && floor.getValue().end() >= to) {
+            return List.of(floor.getValue()); // saves the two searches of a view
+        }
         long start = floor != null && floor.getValue().end() > from ? floor.getKey() : from;
-        return start < to ? byOffset.subMap(start, true, to, false) : byOffset.subMap(from, true, from, false);
+        return start < to ? byOffset.subMap(start, true, to, false).values() : List.of();
     }
 
     private void keep(Run part, Changes changes) {
@@ -328,9 +357,13 @@ public final class OutstandingTable {
 
     private void delete(Run run) {
         byOffset.remove(run.first());
+        lanes.removed(run);
+        unindex(run);
+    }
+
+    private void unindex(Run run) {
         (run.leased() ? leased : waiting).remove(run);
         leasedMessages -= run.leased() ? run.count() : 0;
         messages -= run.count();
-        lanes.removed(run);
     }
 }

@@ -108,6 +108,9 @@ public record Run(
 
     /** The part of this run in [from, to), which must overlap it. */
     public Run part(long from, long to) {
+        if (from <= first && to >= end()) {
+            return this;
+        }
         long begin = Math.max(first, from);
         return new Run(
                 begin,

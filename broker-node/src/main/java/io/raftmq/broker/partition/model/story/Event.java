@@ -33,6 +33,19 @@ public record Event(
         return first + count;
     }
 
+    /** This event and {@code next} as one, or null unless that says the same of the messages that follow. */
+    public @Nullable Event with(Event next) {
+        boolean joins = end() == next.first
+                && kind == next.kind
+                && timeMs == next.timeMs
+                && member == next.member
+                && attempt == next.attempt
+                && reason == next.reason
+                && note.equals(next.note)
+                && count <= Integer.MAX_VALUE - next.count;
+        return joins ? new Event(kind, first, count + next.count, timeMs, member, attempt, reason, note) : null;
+    }
+
     /** The part of it in [from, to), which must overlap it. */
     public Event part(long from, long to) {
         long begin = Math.max(first, from);
