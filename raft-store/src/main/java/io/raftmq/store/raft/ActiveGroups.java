@@ -29,6 +29,7 @@ final class ActiveGroups<G> {
     }
 
     /** Visits each, and drops those that have no work left. */
+    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the set is concurrent
     void visit(Consumer<G> visitor) {
         for (G group : active) {
             visitor.accept(group);
