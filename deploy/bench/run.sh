@@ -33,14 +33,15 @@ if [ "$driver" = grpc ]; then
   main="peers.Bench peers.GrpcDriver" jars=$PEERS_HOME/lib/grpc also=":$PEERS_HOME/classes/rocketmq:$PEERS_HOME/lib/rocketmq/*"
 fi
 histograms=$(ls "$RAFTMQ_LIB"/HdrHistogram-*.jar)
+log=${BENCH_LOG:-$PEERS_HOME/client/last-$peer}
 mkdir -p "$PEERS_HOME/client"
 # shellcheck disable=SC2086
 timeout -k 5 "${BENCH_LIMIT_S:-300}" "$JAVA" -Xms"$BENCH_HEAP" -Xmx"$BENCH_HEAP" -XX:+AlwaysPreTouch -XX:+UseG1GC -XX:-UsePerfData $OPENS \
   -Duser.home="$PEERS_HOME/client" -Drocketmq.client.logRoot="$PEERS_HOME/client/logs" \
   -Dorg.slf4j.simpleLogger.defaultLogLevel=error -Dslf4j.internal.verbosity=ERROR \
   -cp "$PEERS_HOME/classes/core:$PEERS_HOME/classes/$driver:$jars/*:$histograms$also" $main \
-  peer="$peer" pids="$pids" $own "$@" 2>"$PEERS_HOME/client/last-$peer.err" >"$PEERS_HOME/client/last-$peer.out" &
+  peer="$peer" pids="$pids" $own "$@" 2>"$log.err" >"$log.out" &
 # timeout has a process group of its own, which a terminal's Ctrl-C does not reach; what it is told, it passes on to all in it.
 at_exit end_jobs
 wait $! ||
-  { echo "  $peer: a measurement failed; its last words:" >&2 && tail -5 "$PEERS_HOME/client/last-$peer.err" >&2 && exit 1; }
+  { echo "  $peer: a measurement failed; its last words:" >&2 && tail -5 "$log.err" >&2 && exit 1; }

@@ -14,6 +14,9 @@ baseline_cluster() {
 empty_dir=$PEERS_HOME/raftmq-empty
 empty_port=$((base_port + 30))
 empty_cluster() { logged "$DEPLOY_DIR/cluster" "$@" --dir "$empty_dir" --base-port "$empty_port"; }
+# The clusters loops-1 and loops-16 have that many event loops on each node.
+loops_port() { echo $((base_port + (${1#loops-} == 1 ? 300 : 600))); }
+loops_cluster() { logged "$DEPLOY_DIR/cluster" "${@:2}" --dir "$PEERS_HOME/$1" --base-port "$(loops_port "$1")"; }
 
 # usage: start BROKER SUITE. Wipes what an earlier run left behind first.
 start() {
@@ -22,8 +25,13 @@ start() {
   case $1/$2 in
     pipe/*) ;;
     raftmq/gateway | raftmq/grpc) cluster start && find_gateways ;;
+    raftmq/workloads)
+      # The retention check deletes expired claims, and the windows of the row pipelined are seconds instead of an hour.
+      if [[ ${rows_of[raftmq.own]:-} == *pipelined* ]]; then cluster start --set retention.check=1s; else cluster start; fi
+      ;;
     raftmq/*) cluster start ;;
     baseline/*) baseline_cluster start ;;
+    loops-*) loops_cluster "$1" start --set "node.loops=${1#loops-}" ;;
     kafka/*) logged "$BENCH_DIR/peers/kafka/start.sh" async ;;
     rocketmq/gateway | rocketmq-sync/*) logged "$BENCH_DIR/peers/rocketmq/start.sh" controller-fsync ;;
     rocketmq/grpc) logged "$BENCH_DIR/peers/rocketmq/start.sh" controller-fsync && logged "$BENCH_DIR/peers/rocketmq/start-proxy.sh" ;;
@@ -39,6 +47,7 @@ stop() {
       cluster wipe
       ;;
     baseline) baseline_cluster wipe ;;
+    loops-*) loops_cluster "$1" wipe ;;
     *) logged "$BENCH_DIR/peers/${1%-sync}/stop.sh" wipe ;;
   esac || return
   started=${started/"$1 "/}
@@ -51,10 +60,12 @@ stop_all() {
 
 # A node takes another port if its usual one is in use.
 find_gateways() {
-  RAFTMQ_BENCH_NAMESRV=$(addresses namesrv) && RAFTMQ_BENCH_GRPC=$(addresses grpc) && export RAFTMQ_BENCH_NAMESRV RAFTMQ_BENCH_GRPC
-}
-addresses() {
-  "$DEPLOY_DIR/cluster" status --json --dir "$RAFTMQ_BENCH_DIR" | grep -o "\"$1\":\"[^\"]*\"" | cut -d'"' -f4 | paste -sd';'
+  local status
+  status=$("$DEPLOY_DIR/cluster" status --dir "$RAFTMQ_BENCH_DIR") || true
+  RAFTMQ_BENCH_NAMESRV=$(sed -n 's/^RocketMQ name servers: //p' <<<"$status")
+  RAFTMQ_BENCH_GRPC=$(sed -n 's/^gRPC endpoints: //p' <<<"$status")
+  export RAFTMQ_BENCH_NAMESRV RAFTMQ_BENCH_GRPC
+  [ -n "$RAFTMQ_BENCH_NAMESRV" ]
 }
 
 # usage: record_failure BROKER ROUND. A cluster or load generator that died cannot report its missing measurements itself.

@@ -1,72 +1,98 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154  # the options and paths are set by compare
-# The suite workloads (sourced by compare). Each cluster has one load generator (src/core/Turns.java), which warms it up
-# and then pauses at a gate file between rounds.
+# The suite workloads (sourced by compare). A cluster has one load generator (src/core/Turns.java) for each kind of
+# client, which warms it up and then pauses at a gate file between rounds.
 
 # An idle RaftMQ or Kafka uses little CPU, so these stay up together and alternate. RocketMQ's seven processes poll even
 # when idle, so each of its clusters has the machine alone.
 run_workloads() {
-  local name together=()
-  for name in "${names[@]}"; do
-    case $name in baseline | raftmq | kafka) together+=("$name") ;; esac
-  done
-  [ ${#together[@]} -eq 0 ] || alternate "${together[@]}"
-  for name in "${names[@]}"; do
-    case $name in rocketmq*) alternate "$name" ;; esac
-  done
+  rm -f "$out/warm-up.jsonl"
+  alternate baseline raftmq kafka
+  alternate rocketmq
+  alternate rocketmq-sync
+  alternate loops-1 loops-16
 }
 
-# Starts and warms up these brokers one after another, runs their rounds in rotation, and stops them.
+# Starts and warms up those of these clusters that have rows, one after another, runs their rounds in rotation, and stops them.
 alternate() {
-  local brokers=("$@") generators=() warm=${RAFTMQ_BENCH_WARM_S:-100} i round
-  # Only a load generator that hangs reaches this.
-  local limit=$(($# * (300 + warm + rounds * 8 * (turn_seconds + 10))))
-  for i in "${!brokers[@]}"; do
-    progress "${brokers[i]}: starting"
-    rm -f "$PEERS_HOME/${brokers[i]}.gate"
-    generators[i]=
-    if start "${brokers[i]}" workloads; then
-      progress "${brokers[i]}: warming up for $warm s"
-      start_generator "${brokers[i]}" "$warm" "$limit"
-      generators[i]=$!
-      await_gate "${brokers[i]}" "${generators[i]}" || true
-    else
-      progress "${brokers[i]} did not start; see $out/clusters.log"
-    fi
-  done
+  local clusters=() cluster key round
+  local -A generators=()
+  for cluster in "$@"; do [ -z "$(generators_of "$cluster")" ] || clusters+=("$cluster"); done
+  [ ${#clusters[@]} -gt 0 ] || return 0
+  [ ${#clusters[@]} -eq 1 ] || echo "up together, and measured in rotation: ${clusters[*]}" >>"$out/settings"
+  for cluster in "${clusters[@]}"; do start_and_warm_up "$cluster"; done
   for ((round = 1; round <= rounds; round++)); do
-    for i in "${!brokers[@]}"; do
+    for cluster in "${clusters[@]}"; do
       # Otherwise one broker's dirty pages would be written back during the next one's fsyncs.
-      [ $# -eq 1 ] || sync -f "$PEERS_HOME"
-      progress "${brokers[i]}: round $round of $rounds"
-      rm -f "$PEERS_HOME/${brokers[i]}.gate"
-      await_gate "${brokers[i]}" "${generators[i]}" || record_failure "${brokers[i]}" "$round"
+      [ ${#clusters[@]} -eq 1 ] || sync -f "$PEERS_HOME"
+      for key in $(generators_of "$cluster"); do
+        progress "$key: round $round of $rounds"
+        rm -f "$PEERS_HOME/$key.gate"
+        await_gate "$key" || record_failure "$cluster" "$round"
+      done
     done
   done
-  for i in "${!brokers[@]}"; do
-    rm -f "$PEERS_HOME/${brokers[i]}.gate"
-    [ -z "${generators[i]}" ] || wait "${generators[i]}" || true # its failures are in the results
-    stop "${brokers[i]}" || progress "${brokers[i]} did not stop; see $out/clusters.log"
+  for cluster in "${clusters[@]}"; do
+    for key in $(generators_of "$cluster"); do
+      rm -f "$PEERS_HOME/$key.gate"
+      [ -z "${generators[$key]:-}" ] || wait "${generators[$key]}" || true # its failures are in the results
+    done
+    stop "$cluster" || progress "$cluster did not stop; see $out/clusters.log"
   done
 }
 
-# usage: start_generator BROKER WARM_UP_SECONDS LIMIT_SECONDS
-start_generator() {
-  local settings
-  case $1 in
-    raftmq | baseline) settings=("workloads=bulk,keyed,both,producers,paced,push,idempotent,fifo") ;;
-    kafka) settings=(large=kafkaProps=batch.size:524288 single=linger=0) ;;
-    # Without postSubscription, RocketMQ may refuse a new consumer's pulls until its next heartbeat, 30 s later.
-    rocketmq*) settings=(batch=32 large=batch=500 single=batch=1 postSubscription=1) ;;
-  esac
-  BENCH_LIMIT_S=$3 "$BENCH_DIR/run.sh" "${1%-sync}" mode=turns peer="$1" out="$results" gate="$PEERS_HOME/$1.gate" \
-    warmSecs="$2" rounds="$rounds" turnSecs="$turn_seconds" "${settings[@]}" &
+# A cluster's load generators share its warm-up time equally.
+start_and_warm_up() {
+  local key warm=$((${RAFTMQ_BENCH_WARM_S:-100} / $(generators_of "$1" | wc -l)))
+  progress "$1: starting"
+  if ! start "$1" workloads; then
+    progress "$1 did not start; see $out/clusters.log"
+    stop "$1" || true
+    return
+  fi
+  for key in $(generators_of "$1"); do
+    if [ "$key" = rocketmq-sync.grpc ] && ! logged "$BENCH_DIR/peers/rocketmq/start-proxy.sh"; then
+      progress "RocketMQ's proxy did not start; see $out/clusters.log"
+      continue
+    fi
+    progress "$key: warming up for $warm s"
+    rm -f "$PEERS_HOME/$key.gate"
+    become_generator "$key" "$warm" &
+    generators[$key]=$!
+    await_gate "$key" || true
+  done
 }
 
-# usage: await_gate BROKER PID. Fails if the load generator ends before it reaches its gate.
+# usage: become_generator CLUSTER.CLIENT WARM_UP_SECONDS &
+become_generator() {
+  local cluster=${1%.*} target settings=()
+  # Only a load generator that hangs reaches this.
+  local limit=$((${#rows_of[@]} * (600 + ${RAFTMQ_BENCH_WARM_S:-100} + rounds * 16 * (turn_seconds + 20))))
+  if [[ $cluster == loops-* ]]; then
+    RAFTMQ_BENCH_DIR=$PEERS_HOME/$cluster RAFTMQ_BENCH_BOOTSTRAP=$(bootstrap_of "$(loops_port "$cluster")")
+    export RAFTMQ_BENCH_DIR RAFTMQ_BENCH_BOOTSTRAP
+    settings=("status=http://127.0.0.1:$(($(loops_port "$cluster") + 21))/status")
+  fi
+  case $1 in
+    kafka.own) target=kafka settings=(large=kafkaProps=batch.size:524288 single=linger=0) ;;
+    rocketmq*.own) target=rocketmq settings=(batch=32 large=batch=500 single=batch=1) ;;
+    rocketmq*.classic) target=rocketmq ;;
+    rocketmq*.grpc) target=proxy ;;
+    baseline.own) target=baseline ;;
+    *.own) target=raftmq ;;
+    *.classic) target=gateway && find_gateways ;;
+    *.grpc) target=grpc && find_gateways ;;
+  esac
+  # Without postSubscription, RocketMQ may refuse a new consumer's pulls until its next heartbeat, 30 s later.
+  BENCH_LIMIT_S=$limit BENCH_LOG=$out/$1 exec "$BENCH_DIR/run.sh" "$target" mode=turns peer="$cluster" workloads="${rows_of[$1]}" \
+    out="$results" warmOut="$out/warm-up.jsonl" gate="$PEERS_HOME/$1.gate" warmSecs="$2" rounds="$rounds" turnSecs="$turn_seconds" \
+    postSubscription=1 ${messages:+"backlog=$messages"} ${settings[@]+"${settings[@]}"}
+}
+
+# usage: await_gate CLUSTER.CLIENT. Fails if the load generator ends before it reaches its gate.
 await_gate() {
   until [ -e "$PEERS_HOME/$1.gate" ]; do
-    kill -0 "$2" 2>/dev/null || return 1
+    kill -0 "${generators[$1]:-}" 2>/dev/null || return 1
     sleep 0.3
   done
 }

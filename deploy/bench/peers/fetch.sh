@@ -9,25 +9,35 @@ SRC=$(cd ../src && pwd)
 mkdir -p "$PEERS_HOME/lib" "$PEERS_HOME/classes" "$PEERS_HOME/build"
 for peer in "$@"; do
   case $peer in raftmq | baseline | pipe) continue ;; esac
-  if [ ! -f "$PEERS_HOME/lib/$peer/.done" ] || [ "$peer/pom.xml" -nt "$PEERS_HOME/lib/$peer/.done" ]; then
+  if ! cmp -s "$peer/pom.xml" "$PEERS_HOME/lib/$peer/.done"; then
     rm -rf "$PEERS_HOME/lib/$peer"
     mvn -q -B -f "$peer/pom.xml" -DbuildDirectory="$PEERS_HOME/build/$peer" \
       org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies \
       -DincludeScope=runtime -DoutputDirectory="$PEERS_HOME/lib/$peer"
-    touch "$PEERS_HOME/lib/$peer/.done"
+    cp "$peer/pom.xml" "$PEERS_HOME/lib/$peer/.done"
   fi
 done
 [ -n "${RAFTMQ_LIB:-}" ] || exit 0
 histograms=$(ls "$RAFTMQ_LIB"/HdrHistogram-*.jar)
-rm -rf "$PEERS_HOME/classes/core" "$PEERS_HOME/classes/report"
-javac -J-XX:TieredStopAtLevel=1 -proc:none -nowarn -d "$PEERS_HOME/classes/report" -cp "$RAFTMQ_LIB/*" "$SRC"/report/*.java
-javac -J-XX:TieredStopAtLevel=1 -proc:none -nowarn -d "$PEERS_HOME/classes/core" -cp "$histograms" "$SRC"/core/*.java
+
+# usage: compile NAME CLASS_PATH SOURCE_DIR [SOURCE_DIR_IT_USES...]. Does nothing if none of these sources has changed.
+compile() {
+  local classes=$PEERS_HOME/classes/$1 stamp dir
+  stamp=$(for dir in "${@:3}"; do cat "$SRC/$dir"/*.java; done | cksum)
+  [ "$(cat "$classes/.done" 2>/dev/null)" != "$stamp" ] || return 0
+  rm -rf "$classes"
+  javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -source 17 -target 17 -proc:none -Xlint:none -nowarn -d "$classes" -cp "$2" "$SRC/$3"/*.java
+  echo "$stamp" >"$classes/.done"
+}
+
+compile report "$RAFTMQ_LIB/*" report
+compile core "$histograms" core
+core=$PEERS_HOME/classes/core:$histograms
 for peer in "$@"; do
-  jars="$PEERS_HOME/lib/$peer/*" sources=$peer
-  [ "$peer" != baseline ] || jars="$BASELINE_LIB/*" sources=raftmq
-  [ "$peer" != raftmq ] || jars="$RAFTMQ_LIB/*"
-  [ "$peer" != grpc ] || jars="$jars:$PEERS_HOME/classes/rocketmq:$PEERS_HOME/lib/rocketmq/*"
-  rm -rf "$PEERS_HOME/classes/$peer"
-  javac -J-XX:TieredStopAtLevel=1 -proc:none -nowarn -d "$PEERS_HOME/classes/$peer" -cp "$PEERS_HOME/classes/core:$jars:$histograms" "$SRC/$sources"/*.java 2>&1 |
-    grep -v '^Note:\|^warning:\|^[0-9]* warning' || true
+  case $peer in
+    baseline) compile baseline "$core:$BASELINE_LIB/*" raftmq core ;;
+    raftmq) compile raftmq "$core:$RAFTMQ_LIB/*" raftmq core ;;
+    grpc) compile grpc "$core:$PEERS_HOME/lib/grpc/*:$PEERS_HOME/classes/rocketmq:$PEERS_HOME/lib/rocketmq/*" grpc rocketmq core ;;
+    *) compile "$peer" "$core:$PEERS_HOME/lib/$peer/*" "$peer" core ;;
+  esac
 done

@@ -10,12 +10,17 @@ import org.HdrHistogram.Histogram;
  * with the reader of another, full topic beside them. The turns are short and go A B B A, and each pair of them has a topic that is
  * deleted after it: so what the machine does meanwhile befalls both sides alike, and the disk need not keep what all turns wrote.
  * The reader has a client of its own, as a consumer of Kafka always has.
- * Options: count= and readParts= (stored messages and their partitions), secs= and warmSecs= (of a turn), pairs=
+ * Options: count= and readParts= (stored messages and their partitions), secs= and warmSecs= (of a turn), pairs=, keep=1 (the full topic
+ * serves this process's later measurements too)
  */
 final class Beside {
     private static final int IN_FLIGHT = 4096;
 
     private record Pair(Paced alone, Paced beside) {}
+
+    private record Full(String topic, int count) {}
+
+    private static Full kept;
 
     private final Driver driver;
     private final int parts = Bench.i("parts", 8), readParts = Bench.i("readParts", parts), size = Bench.i("size", 1024);
@@ -30,12 +35,12 @@ final class Beside {
     }
 
     private void measure() throws Exception {
-        String full = Bench.topic();
-        int stored = CatchUp.store(driver, full, readParts, size, Bench.i("count", 1_000_000));
+        Full full = kept == null ? fill() : kept;
+        if (Bench.opt.containsKey("keep")) kept = full;
         double most = most();
         int rate = (int) (most / 2);
         List<Pair> pairs = new ArrayList<>();
-        try (Driver readers = Bench.newDriver(); Rereader reader = new Rereader(readers, full, stored)) {
+        try (Driver readers = Bench.newDriver(); Rereader reader = new Rereader(readers, full.topic, full.count)) {
             Warm.until(() -> pair(rate, reader, true));
             reader.forget();
             for (int k = 0; k < Bench.i("pairs", 12); k++) pairs.add(pair(rate, reader, k % 2 == 0));
@@ -46,7 +51,14 @@ final class Beside {
         Bench.res.put("mostPerS", most);
         Bench.res.put("rate", rate);
         report(pairs);
-        driver.deleteTopic(full);
+        if (kept == null) driver.deleteTopic(full.topic);
+    }
+
+    private Full fill() throws Exception {
+        String topic = Bench.topic();
+        int count = CatchUp.store(driver, topic, readParts, size, Bench.i("count", 1_000_000));
+        Deliveries.readBack(driver, topic, count);
+        return new Full(topic, count);
     }
 
     private double most() throws Exception {

@@ -1,57 +1,56 @@
 package peers;
 
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Stores a backlog, which a new group then consumes by push. Timed from the first delivery until every message is
- * acknowledged or secs= have passed; acknowledged messages count. Options: count=, secs=, parts=, size=, and the driver's
- * idempotent=1 and messageGroups=
+ * Stores a backlog, which a new group then consumes by push. Timed from the first delivery until every message is acknowledged.
+ * The backlog has at least count= messages, and is sized to last secs= at the rate of the previous turn with this label. A turn
+ * shorter than minSecs= is repeated with more. Options: parts=, size=, and those of the driver's senders and push consumers
  */
 final class Consume {
-    private static final int START_TIMEOUT_S = 30;
+    /** Spares the disk, unless minSecs= needs more. */
+    private static final int MAX_COUNT = 300_000;
+    private static final double MARGIN = 1.5;
+    private static final Map<String, Double> LAST_RATES = new HashMap<>();
 
     private Consume() {}
 
     static void run(Driver driver) throws Exception {
-        int parts = Bench.i("parts", 8), size = Bench.i("size", 1024), count = Bench.i("count", 150_000);
-        String topic = Bench.topic();
-        driver.createTopic(topic, parts);
-        Bench.shape(parts, size);
-        AtomicLong failed = new AtomicLong();
-        try (Driver.Sender sender = driver.sender(topic, Bench.opt)) {
-            Bench.blast(sender, size, count, 2, Bench.i("inflight", 4096), null, failed);
-        }
-        long stored = count - failed.get();
-        Map<String, String> options = new HashMap<>(Bench.opt);
-        options.put("consumer", "push");
-        options.put("group", "g" + topic);
-        Deliveries deliveries = new Deliveries();
-        // CPU time is counted from here, because reading the counters takes a while in which the consumer would run.
-        Bench.begin();
-        try (Driver.Receiver receiver = driver.receiver(topic, options, body -> deliveries.add(ByteBuffer.wrap(body).getInt(12)))) {
-            if (!deliveries.await(1, START_TIMEOUT_S)) {
-                throw new IllegalStateException("no message of " + topic + " was delivered within " + START_TIMEOUT_S + " s");
-            }
-            long from = deliveries.firstNanos(), end = from + Bench.i("secs", 5) * 1_000_000_000L;
-            while (acked(receiver, deliveries) < stored && System.nanoTime() - end < 0) {
-                Thread.sleep(5);
-            }
-            long acked = acked(receiver, deliveries);
-            Bench.res.put("msgPerS", acked * 1e9 / (System.nanoTime() - from));
-            Bench.end(acked);
-            Bench.res.put("acked", acked);
-        }
-        Bench.res.put("count", stored);
-        Bench.res.put("errors", failed.get());
-        Bench.res.put("duplicates", deliveries.duplicates());
-        driver.deleteTopic(topic);
+        String label = Bench.s("label", "");
+        int minSeconds = Bench.i("minSecs", 0);
+        double seconds;
+        do {
+            double rate = LAST_RATES.getOrDefault(label, 0.0);
+            double wanted = Math.max(Math.min(MAX_COUNT, rate * Bench.i("secs", 5)), rate * minSeconds * MARGIN);
+            seconds = consume(driver, Math.max(Bench.i("count", 150_000), (int) wanted));
+            LAST_RATES.put(label, (Double) Bench.res.get("msgPerS"));
+        } while (seconds < minSeconds);
     }
 
-    private static long acked(Driver.Receiver receiver, Deliveries deliveries) {
-        long distinct = deliveries.distinct();
-        return Math.min(distinct, receiver.acked(distinct));
+    /** Returns the measured seconds. */
+    private static double consume(Driver driver, int count) throws Exception {
+        int parts = Bench.i("parts", 8), size = Bench.i("size", 1024);
+        String topic = Bench.topic();
+        Bench.shape(parts, size);
+        int stored = CatchUp.store(driver, topic, parts, size, count);
+        Deliveries deliveries = new Deliveries();
+        double seconds;
+        // CPU time is counted from here, because reading the counters takes a while in which the consumer would run.
+        Bench.begin();
+        try (Driver.Receiver receiver = driver.receiver(topic, Bench.newPushGroup(), deliveries::add)) {
+            deliveries.require(stored);
+            Deliveries.require(stored, () -> receiver.acked(stored), "acknowledged");
+            // A queue-bound consumer commits periodically, and the wait for its last commit is idle time.
+            long end = Bench.opt.containsKey("queueBound") ? deliveries.lastNanos() : System.nanoTime();
+            seconds = (end - deliveries.firstNanos()) / 1e9;
+            Bench.end(stored);
+        }
+        Bench.res.put("msgPerS", stored / seconds);
+        Bench.res.put("acked", stored);
+        Bench.res.put("count", stored);
+        Bench.res.put("duplicates", deliveries.duplicates());
+        driver.deleteTopic(topic);
+        return seconds;
     }
 }

@@ -1,33 +1,27 @@
 package peers;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Push consumption of the backlog that {@link SyncSends} left, by one new group after another. A turn is timed from its
  * first delivery to its last, which leaves out the consumer's start. The rate is the median turn's; CPU time covers all
- * turns. Options: topic=, turns=, warmSecs=, warmTurns= (at most), maxSecs=
+ * turns. Options: topic=, or fill= (the size of a backlog that is sent once and kept); turns=, warmSecs=, warmTurns= (at most),
+ * listenerMs= (how long the listener sleeps), and the driver's retryEvery= (one backoff is deducted from the time)
  */
 final class Drain {
     private final int count;
-    private final BitSet seen = new BitSet();
-    private final CountDownLatch complete = new CountDownLatch(1);
-    private int distinct;
-    private long duplicates;
-    private long firstNanos;
-    private long lastNanos;
+    private final int listenerMs = Bench.i("listenerMs", 0);
+    private final int retryEvery = Bench.i("retryEvery", 0);
+    private final Deliveries deliveries = new Deliveries();
+    private volatile long firstPassEndNanos;
 
     private Drain(int count) {
         this.count = count;
     }
 
     static void run(Driver driver) throws Exception {
-        String topic = Bench.topic();
+        boolean kept = Bench.opt.containsKey("fill");
+        String topic = kept ? SyncSends.backlog(driver, Bench.i("fill", 0)) : Bench.topic();
         Integer count = SyncSends.BACKLOGS.get(topic);
         if (count == null) {
             throw new IllegalStateException("topic " + topic + " has no backlog: mode=sync must fill it first");
@@ -41,9 +35,8 @@ final class Drain {
         Bench.begin();
         for (int i = 0; i < rates.length; i++) {
             Drain turn = new Drain(count);
-            turn.consume(driver, topic);
-            rates[i] = turn.rate();
-            Bench.add("duplicates", turn.duplicates());
+            rates[i] = turn.consume(driver, topic);
+            Bench.add("duplicates", turn.deliveries.duplicates());
         }
         Bench.end((long) count * rates.length);
         Footprint.record();
@@ -53,48 +46,38 @@ final class Drain {
         Bench.res.put("msgPerS", rates[rates.length / 2]);
         Bench.res.put("msgPerSMin", rates[0]);
         Bench.res.put("msgPerSMax", rates[rates.length - 1]);
-        driver.deleteTopic(topic);
+        if (!kept) {
+            driver.deleteTopic(topic);
+        }
     }
 
-    private void consume(Driver driver, String topic) throws Exception {
-        Map<String, String> options = new HashMap<>(Bench.opt);
-        options.put("consumer", "push");
-        options.put("group", "g" + Long.toString(System.nanoTime(), 36));
-        int maxSeconds = Bench.i("maxSecs", 120);
-        try (Driver.Receiver receiver = driver.receiver(topic, options, this::delivered)) {
-            if (!complete.await(maxSeconds, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(
-                        missing() + " of " + count + " messages were not delivered within " + maxSeconds + " s");
+    /** Returns the rate. */
+    private double consume(Driver driver, String topic) throws Exception {
+        try (Driver.Receiver receiver = driver.receiver(topic, Bench.newPushGroup(), this::delivered)) {
+            deliveries.require(count);
+        }
+        if (retryEvery == 0) {
+            return rateUntil(deliveries.lastNanos());
+        }
+        Bench.res.put("firstPassPerS", rateUntil(firstPassEndNanos));
+        return rateUntil(Math.max(firstPassEndNanos, deliveries.lastNanos() - Driver.RETRY_BACKOFF.toNanos()));
+    }
+
+    private void delivered(byte[] body) {
+        if (listenerMs > 0) {
+            try {
+                Thread.sleep(listenerMs);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             }
         }
-    }
-
-    private synchronized void delivered(byte[] body) {
-        int number = (int) ByteBuffer.wrap(body).getLong(Long.BYTES);
-        if (seen.get(number)) {
-            duplicates++;
-            return;
+        if (retryEvery > 0 && Bench.number(body) % retryEvery != 0) {
+            firstPassEndNanos = System.nanoTime();
         }
-        seen.set(number);
-        distinct++;
-        if (distinct == 1) {
-            firstNanos = System.nanoTime();
-        }
-        if (distinct == count) {
-            lastNanos = System.nanoTime();
-            complete.countDown();
-        }
+        deliveries.add(body);
     }
 
-    private synchronized double rate() {
-        return (count - 1) * 1e9 / Math.max(1, lastNanos - firstNanos);
-    }
-
-    private synchronized int missing() {
-        return count - distinct;
-    }
-
-    private synchronized long duplicates() {
-        return duplicates;
+    private double rateUntil(long nanos) {
+        return (count - 1) * 1e9 / Math.max(1, nanos - deliveries.firstNanos());
     }
 }

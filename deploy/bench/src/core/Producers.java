@@ -15,7 +15,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Separate clients, each with its own connections and one send in flight. They send unmeasured for a second first.
- * Options: producers=, secs=, parts=, size=
+ * The topic is read back afterwards. Options: producers=, secs=, parts=, size=
  */
 final class Producers {
     private static final int RETRY_BACKOFF_MS = 20;
@@ -24,6 +24,8 @@ final class Producers {
     private final int size = Bench.i("size", 1024);
     private final ExecutorService threads = Executors.newFixedThreadPool(count);
     private final List<Driver.Sender> senders = new CopyOnWriteArrayList<>();
+    private final AtomicLong nextNumber = new AtomicLong();
+    private final AtomicLong stored = new AtomicLong();
     private final AtomicReference<Exception> firstFailure = new AtomicReference<>();
 
     private interface Step {
@@ -38,10 +40,11 @@ final class Producers {
         Bench.shape(parts, producers.size);
         try {
             producers.connect(driver, topic);
-            producers.measure();
+            producers.measure(topic);
         } finally {
             producers.close();
         }
+        Deliveries.readBack(driver, topic, producers.stored.get());
         driver.deleteTopic(topic);
     }
 
@@ -55,9 +58,10 @@ final class Producers {
         send(Bench.messages(1), Bench.histo());
     }
 
-    private void measure() throws Exception {
+    private void measure(String topic) throws Exception {
         send(Bench.forSeconds(1), Bench.histo());
         Histogram latency = Bench.histo();
+        RaftEntries entries = new RaftEntries(topic);
         Bench.begin();
         long failures = send(Bench.forSeconds(Bench.i("secs", 5)), latency);
         long acked = latency.getTotalCount();
@@ -65,6 +69,7 @@ final class Producers {
         if (acked == 0) {
             throw new IllegalStateException("no send succeeded", firstFailure.get());
         }
+        entries.record(acked);
         Bench.res.put("producers", count);
         Bench.res.put("acked", acked);
         Bench.res.put("errors", failures);
@@ -83,7 +88,8 @@ final class Producers {
             for (int n = 0; length.takes(n, System.nanoTime()); n++) {
                 long from = System.nanoTime();
                 try {
-                    sender.sendAndWait(Bench.payload(size, from, n));
+                    sender.sendAndWait(Bench.payload(size, from, nextNumber.getAndIncrement()));
+                    stored.incrementAndGet();
                     latency.recordValue(System.nanoTime() - from);
                 } catch (Exception e) {
                     failures.incrementAndGet();

@@ -26,6 +26,7 @@ final class SyncSends {
     private static final int RETRY_BACKOFF_MS = 20;
 
     private final Driver.Sender sender;
+    private final int firstNumber;
     private final int size = Bench.i("size", 1024);
     private final int threads = Bench.i("threads", 32);
     private final long retryNanos = TimeUnit.SECONDS.toNanos(Bench.i("retrySecs", 60));
@@ -33,8 +34,32 @@ final class SyncSends {
     private final AtomicLong failures = new AtomicLong();
     private final AtomicReference<Exception> firstFailure = new AtomicReference<>();
 
-    private SyncSends(Driver.Sender sender) {
+    SyncSends(Driver.Sender sender, int firstNumber) {
         this.sender = sender;
+        this.firstNumber = firstNumber;
+    }
+
+    /** Returns once the cluster has acknowledged a message. */
+    static void awaitFirst(Driver driver) throws Exception {
+        String topic = Bench.topic() + "-first";
+        driver.createTopic(topic, 1);
+        try (Driver.Sender sender = driver.sender(topic, Bench.opt)) {
+            new SyncSends(sender, 0).sendUntilAcknowledged(0);
+        }
+        driver.deleteTopic(topic);
+    }
+
+    /** Returns this process's topic of {@code count} messages, which the first call fills. */
+    static String backlog(Driver driver, int count) throws Exception {
+        String topic = "backlog-" + ProcessHandle.current().pid() + "-" + count;
+        if (!BACKLOGS.containsKey(topic)) {
+            driver.createTopic(topic, Bench.i("parts", 8));
+            try (Driver.Sender sender = driver.sender(topic, Bench.opt)) {
+                new SyncSends(sender, 0).send(Bench.messages(count));
+            }
+            BACKLOGS.put(topic, count);
+        }
+        return topic;
     }
 
     static void run(Driver driver) throws Exception {
@@ -45,13 +70,13 @@ final class SyncSends {
         driver.createTopic(topic, queues);
         driver.createTopic(warmUpTopic, queues);
         try (Driver.Sender sender = driver.sender(warmUpTopic, Bench.opt)) {
-            SyncSends warmUp = new SyncSends(sender);
+            SyncSends warmUp = new SyncSends(sender, 0);
             // A new cluster refuses sends until its replicas are in sync. That wait is not part of the warm-up time.
             warmUp.send(Bench.messages(1));
             warmUp.send(Bench.forSeconds(Bench.i("warmSecs", 0)));
         }
         try (Driver.Sender sender = driver.sender(topic, Bench.opt)) {
-            new SyncSends(sender).measure(count);
+            new SyncSends(sender, 0).measure(count);
         }
         BACKLOGS.put(topic, count);
         Bench.res.put("queues", queues);
@@ -63,24 +88,30 @@ final class SyncSends {
         send(Bench.messages(count));
         double seconds = Bench.end(count);
         Footprint.record();
+        Bench.res.put("msgPerS", count / seconds);
+        record();
+    }
+
+    /** Adds the counts and latencies of all sends so far to the result. */
+    void record() {
         Bench.res.put("size", size);
         Bench.res.put("threads", threads);
-        Bench.res.put("acked", count);
+        Bench.res.put("acked", latency.getTotalCount());
         Bench.res.put("errors", failures.get());
         if (firstFailure.get() != null) {
             Bench.res.put("firstError", firstFailure.get());
         }
-        Bench.res.put("msgPerS", count / seconds);
         Bench.lat("send", latency);
     }
 
-    private void send(Bench.Length length) throws Exception {
+    /** Returns how many messages were acknowledged so far. */
+    long send(Bench.Length length) throws Exception {
         AtomicInteger next = new AtomicInteger();
         List<Callable<Void>> loops = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
             loops.add(() -> {
                 for (int n = next.getAndIncrement(); length.takes(n, System.nanoTime()); n = next.getAndIncrement()) {
-                    sendUntilAcknowledged(n);
+                    sendUntilAcknowledged(firstNumber + n);
                 }
                 return null;
             });
@@ -93,6 +124,7 @@ final class SyncSends {
         } finally {
             pool.shutdownNow();
         }
+        return latency.getTotalCount();
     }
 
     private void sendUntilAcknowledged(int number) throws Exception {

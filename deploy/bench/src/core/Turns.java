@@ -4,15 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Runs workloads in rotation, a short turn each, so that ratios between them hold while the machine's speed drifts. The
- * warm-up is the same rotation, unrecorded. Every turn has its own topic and clients, and writes one JSON line.
+ * warm-up is the same rotation, at least once through. Every turn has its own clients, and writes one JSON line.
  *
  * <pre>run.sh raftmq mode=turns workloads=bulk,keyed warmSecs=30 rounds=3 turnSecs=2 out=FILE</pre>
  *
- * Options: workloads= (see {@link #workload}), warmSecs=, rounds=, turnSecs=; large=KEY=VALUE (the client option for
+ * Options: workloads= (see {@link Rows}), backlog=, warmSecs=, warmOut=FILE, rounds=, turnSecs=; large=KEY=VALUE (the client option for
  * large batches: bulk workloads run again with it, as PEER-large); single=KEY=VALUE (the client option for sends that
  * must not wait for a batch); gate=FILE (created before each round and after the last; the run pauses until it is deleted).
  */
@@ -20,49 +22,67 @@ final class Turns {
     private static final List<String> BULK = List.of("bulk", "keyed", "both");
     private static final List<String> SINGLE = List.of("producers", "paced");
 
-    private Turns() {}
+    /** A failure can take a minute, so a row is given up after this many in succession. */
+    private static final int MAX_FAILURES = 2;
 
-    private static List<String> workload(String name) {
-        return switch (name) {
-            case "bulk" -> List.of("mode=load", "label=bulk");
-            case "keyed" -> List.of("mode=load", "label=bulk with a tag and a key", "keyed=1");
-            case "both" -> List.of("mode=both", "label=producing and consuming at once");
-            case "producers" -> List.of("mode=producers", "label=separate producers, one send in flight each");
-            case "paced" -> List.of("mode=paced", "label=latency at 1,000 a second", "rate=1000", "warmSecs=1");
-            case "push" -> List.of("mode=consume", "label=push consumption");
-            case "idempotent" -> List.of("mode=consume", "label=push consumption, idempotent listener", "idempotent=1");
-            case "fifo" -> List.of("mode=consume", "label=push consumption, FIFO with 100 message groups", "messageGroups=100");
-            default -> throw new IllegalArgumentException("unknown workload " + name);
-        };
-    }
+    private final Map<List<String>, Integer> failures = new HashMap<>();
+
+    private Turns() {}
 
     /** Returns 1 if a recorded turn failed, else 0. Bench's options must be those of {@code words}. */
     static int run(List<String> words) throws Exception {
-        List<List<String>> turns = plan(words);
-        int rounds = Bench.i("rounds", 3);
-        String gate = Bench.s("gate", "");
-        Bench.Length warmUp = Bench.forSeconds(Bench.i("warmSecs", 30));
-        for (int n = 0; warmUp.takes(n, System.nanoTime()); n++) {
-            Bench.measure(with(turns.get(n % turns.size()), "round=0", "out=/dev/null"));
+        return new Turns().rotate(words, plan(words));
+    }
+
+    private int rotate(List<String> words, List<List<String>> turns) throws Exception {
+        int rounds = Bench.i("rounds", 3), warmSeconds = Bench.i("warmSecs", 30);
+        String gate = Bench.s("gate", ""), warmOut = "out=" + Bench.s("warmOut", "/dev/null");
+        // A new RocketMQ refuses sends until its replicas are in sync. That wait is not part of the warm-up time.
+        Bench.measure(with(words, "mode=ready", "round=0", warmOut));
+        Bench.Length warmUp = Bench.forSeconds(warmSeconds);
+        int minTurns = warmSeconds == 0 ? 0 : turns.size();
+        for (int n = 0; (n < minTurns || warmUp.takes(n, System.nanoTime())) && !turns.stream().allMatch(this::givenUp); n++) {
+            take(turns.get(n % turns.size()), "round=0", warmOut);
         }
+        // A row that failed on a cold cluster gets one more attempt.
+        failures.replaceAll((turn, count) -> Math.min(count, MAX_FAILURES - 1));
         int status = 0;
         for (int round = 1; round <= rounds; round++) {
             waitAt(gate);
             for (List<String> turn : turns) {
-                status |= Bench.measure(with(turn, "round=" + round));
+                status |= take(turn, "round=" + round);
             }
         }
         waitAt(gate);
         return status;
     }
 
+    private int take(List<String> turn, String... more) throws Exception {
+        if (givenUp(turn)) {
+            Bench.options(with(turn, more).toArray(String[]::new));
+            Bench.res.put("failed", "skipped after repeated failures");
+            Bench.report();
+            return 1;
+        }
+        int status = Bench.measure(with(turn, more));
+        failures.put(turn, status == 0 ? 0 : failures.getOrDefault(turn, 0) + 1);
+        return status;
+    }
+
+    private boolean givenUp(List<String> turn) {
+        return failures.getOrDefault(turn, 0) >= MAX_FAILURES;
+    }
+
     private static List<List<String>> plan(List<String> words) {
         List<List<String>> turns = new ArrayList<>();
         for (String name : Bench.s("workloads", "bulk,keyed,both,producers,paced").split(",")) {
             List<String> turn = with(words, "upSecs=0", "secs=" + Bench.i("turnSecs", 2), "inflight=" + Bench.i("inflight", 4096));
-            turn.addAll(workload(name));
+            turn.addAll(Rows.options(name));
             if (SINGLE.contains(name) && Bench.opt.containsKey("single")) {
                 turn.add(Bench.opt.get("single"));
+            }
+            if (name.equals("reader") && Bench.opt.containsKey("large")) {
+                turn.add(Bench.opt.get("large")); // so that all readers get batches of the same size
             }
             turns.add(turn);
             if (BULK.contains(name) && Bench.opt.containsKey("large")) {
@@ -72,7 +92,7 @@ final class Turns {
         return turns;
     }
 
-    private static List<String> with(List<String> words, String... more) {
+    static List<String> with(List<String> words, String... more) {
         List<String> all = new ArrayList<>(words);
         all.addAll(List.of(more));
         return all;

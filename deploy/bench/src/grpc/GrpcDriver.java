@@ -19,11 +19,16 @@ import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.PushConsumer;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.Message;
+import org.apache.rocketmq.client.apis.message.MessageBuilder;
 import org.apache.rocketmq.client.apis.producer.Producer;
+import org.apache.rocketmq.client.apis.producer.ProducerBuilder;
+import org.apache.rocketmq.client.apis.producer.Transaction;
+import org.apache.rocketmq.client.apis.producer.TransactionResolution;
 
 /**
  * RocketMQ's gRPC client, in plaintext and otherwise with its defaults. It has no admin calls, so {@link RocketDriver} manages the
- * topics. Options: endpoints=, groups= (how many receivers topic= will have), and those of RocketDriver.
+ * topics. Options: endpoints=, groups= (how many receivers topic= will have; without it, receivers rely on a new group reading
+ * a young topic from its start), keyed=1, transactional=1, and those of RocketDriver.
  */
 public final class GrpcDriver implements Driver {
     private static final ClientServiceProvider PROVIDER = ClientServiceProvider.loadService();
@@ -38,7 +43,7 @@ public final class GrpcDriver implements Driver {
 
     public GrpcDriver(Map<String, String> options) throws Exception {
         this.options = new HashMap<>(options);
-        this.options.put("messageType", "NORMAL");
+        this.options.put("messageType", options.containsKey("transactional") ? "TRANSACTION" : "NORMAL");
         configuration = ClientConfiguration.newBuilder()
                 .setEndpoints(options.get("endpoints"))
                 .enableSsl(false)
@@ -94,19 +99,22 @@ public final class GrpcDriver implements Driver {
 
     @Override
     public Sender sender(String topic, Map<String, String> opt) throws ClientException {
-        Producer producer = PROVIDER.newProducerBuilder()
+        ProducerBuilder builder = PROVIDER.newProducerBuilder()
                 .setClientConfiguration(configuration)
-                .setTopics(topic)
-                .build();
+                .setTopics(topic);
+        if (opt.containsKey("transactional")) {
+            return transactional(builder.setTransactionChecker(message -> TransactionResolution.COMMIT).build(), topic);
+        }
+        Producer producer = builder.build();
         return new Sender() {
             @Override
             public void send(byte[] payload, Ack ack) {
-                producer.sendAsync(message(payload)).whenComplete((receipt, error) -> ack.done(error));
+                producer.sendAsync(message(topic, payload)).whenComplete((receipt, error) -> ack.done(error));
             }
 
             @Override
             public void sendAndWait(byte[] payload) throws ClientException {
-                producer.send(message(payload));
+                producer.send(message(topic, payload));
             }
 
             @Override
@@ -118,21 +126,29 @@ public final class GrpcDriver implements Driver {
             public void close() {
                 closeClient(producer);
             }
-
-            private Message message(byte[] payload) {
-                return PROVIDER.newMessageBuilder().setTopic(topic).setBody(payload).build();
-            }
         };
+    }
+
+    private Sender transactional(Producer producer, String topic) {
+        return new BlockingSender(
+                payload -> {
+                    Transaction transaction = producer.beginTransaction();
+                    producer.send(message(topic, payload), transaction);
+                    transaction.commit();
+                },
+                () -> closeClient(producer));
+    }
+
+    private Message message(String topic, byte[] payload) {
+        MessageBuilder message = PROVIDER.newMessageBuilder().setTopic(topic).setBody(payload);
+        return (options.containsKey("keyed") ? message.setTag(Keys.TAG).setKeys(Keys.next()) : message).build();
     }
 
     @Override
     public Receiver receiver(String topic, Map<String, String> opt, Sink sink) throws ClientException {
-        if (UNUSED_GROUPS.isEmpty()) {
-            throw new IllegalStateException("topic " + topic + " has no unused group; raise groups=");
-        }
         PushConsumer consumer = PROVIDER.newPushConsumerBuilder()
                 .setClientConfiguration(configuration)
-                .setConsumerGroup(UNUSED_GROUPS.remove())
+                .setConsumerGroup(UNUSED_GROUPS.isEmpty() ? opt.get("group") : UNUSED_GROUPS.remove())
                 .setSubscriptionExpressions(Map.of(topic, FilterExpression.SUB_ALL))
                 .setMessageListener(message -> {
                     ByteBuffer body = message.getBody();

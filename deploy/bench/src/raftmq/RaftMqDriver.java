@@ -12,11 +12,15 @@ import io.raftmq.client.PullConsumer;
 import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.PushConsumer;
 import io.raftmq.client.PushConsumerOptions;
+import io.raftmq.client.PushMode;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.TransactionDecision;
+import io.raftmq.client.TransactionProducer;
+import io.raftmq.client.TransactionProducerOptions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,7 +31,8 @@ import java.util.function.Function;
  * RaftMQ by its own client, with the client's defaults, for the bench that also drives the peers. Options:
  * bootstrap=host:port,...; consumer=pull|push (pull reads by offset, push under leases); from=end (pull: not from the
  * beginning); idempotent=1 (push: through the idempotent listener); createSecs= (at most, until each partition of a new topic
- * has a leader). Of a sender: compression=, batchBytes=, keyed=1, messageGroups=N, ownClient=1 (its own connections).
+ * has a leader). Of a sender: compression=, batchBytes=, keyed=1, messageGroups=N, ownClient=1 (its own connections),
+ * timeSliceMs=, transactional=1. Of a push consumer: queueBound=1, ackWindow=, keptSecs=, pendingSuccesses=.
  * It must compile against the released client too, which {@code compare --baseline} uses.
  */
 public final class RaftMqDriver implements Driver {
@@ -77,7 +82,13 @@ public final class RaftMqDriver implements Driver {
 
     @Override
     public Sender sender(String topic, Map<String, String> options) {
+        if (options.containsKey("transactional")) {
+            return transactional(topic, messages(topic, options));
+        }
         ProducerOptions.Builder chosen = ProducerOptions.builder();
+        if (options.containsKey("timeSliceMs")) {
+            newOption(chosen, "partitionTimeSlice", Duration.class, Duration.ofMillis(Long.parseLong(options.get("timeSliceMs"))));
+        }
         if (options.containsKey("compression")) {
             chosen.compression(Compression.valueOf(options.get("compression")));
         }
@@ -119,6 +130,21 @@ public final class RaftMqDriver implements Driver {
         };
     }
 
+    private Sender transactional(String topic, Function<byte[], Message> messages) {
+        TransactionProducer producer = client.transactionProducer(
+                TransactionProducerOptions.builder("p" + topic).topic(topic).build(), check -> TransactionDecision.COMMIT);
+        return new BlockingSender(payload -> producer.send(messages.apply(payload), local -> TransactionDecision.COMMIT), producer::close);
+    }
+
+    /** Sets an option that the client of 0.2.0 lacks, and returns the setter's result. */
+    private static Object newOption(Object options, String setter, Class<?> type, Object value) {
+        try {
+            return options.getClass().getMethod(setter, type).invoke(options, value);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this client does not accept " + setter + "(" + value + ")", e);
+        }
+    }
+
     private static Function<byte[], Message> messages(String topic, Map<String, String> options) {
         if (options.containsKey("keyed")) {
             return body -> Message.builder(topic).body(body).tag(Keys.TAG).key(Keys.next()).build();
@@ -135,18 +161,40 @@ public final class RaftMqDriver implements Driver {
     public Receiver receiver(String topic, Map<String, String> options, Sink sink) {
         String group = options.getOrDefault("group", "bench-" + System.nanoTime());
         return options.getOrDefault("consumer", "pull").equals("push")
-                ? push(topic, group, options.containsKey("idempotent"), sink)
+                ? push(topic, group, options, sink)
                 : pull(topic, group, options.getOrDefault("from", "beginning").equals("end"), sink);
     }
 
-    private Receiver push(String topic, String group, boolean idempotent, Sink sink) {
+    private static PushConsumerOptions pushOptions(String topic, String group, Map<String, String> options) {
+        PushConsumerOptions.Builder chosen = PushConsumerOptions.builder(group).subscribe(topic).startFrom(StartFrom.earliest());
+        if (options.containsKey("queueBound")) {
+            chosen.mode(PushMode.QUEUE_BOUND);
+        }
+        if (options.containsKey("ackWindow")) {
+            int window = Integer.parseInt(options.get("ackWindow"));
+            newOption(chosen, "messageGroupAckWindow", int.class, window);
+        }
+        return chosen.build();
+    }
+
+    private static IdempotentOptions claimOptions(String group, Map<String, String> options) {
+        IdempotentOptions chosen = IdempotentOptions.byMessageId(group);
+        if (options.containsKey("keptSecs")) {
+            chosen = chosen.withKept(Duration.ofSeconds(Long.parseLong(options.get("keptSecs"))));
+        }
+        return options.containsKey("pendingSuccesses")
+                ? (IdempotentOptions) newOption(chosen, "withMaxPendingSuccesses", int.class, Integer.valueOf(options.get("pendingSuccesses")))
+                : chosen;
+    }
+
+    private Receiver push(String topic, String group, Map<String, String> options, Sink sink) {
         MessageListener listener = message -> {
             sink.on(message.body());
             return ConsumeResult.SUCCESS;
         };
         PushConsumer consumer = client.pushConsumer(
-                PushConsumerOptions.builder(group).subscribe(topic).startFrom(StartFrom.earliest()).build(),
-                idempotent ? client.claims().idempotent(IdempotentOptions.byMessageId(group), listener) : listener);
+                pushOptions(topic, group, options),
+                options.containsKey("idempotent") ? client.claims().idempotent(claimOptions(group, options), listener) : listener);
         consumer.start();
         return new Receiver() {
             @Override

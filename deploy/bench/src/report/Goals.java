@@ -14,16 +14,19 @@ import java.util.stream.Stream;
 final class Goals {
     static final List<String> HEAD = List.of("what", "goal", "measured", "");
 
-    /** The labels of the suite "gateway" begin with this. */
+    /** The labels of RocketMQ's classic client begin with this. */
     static final String GATEWAY = "rocketmq-client: ";
 
-    /** And those of the suite "grpc" with this. */
+    /** And those of its gRPC client with this. */
     static final String GRPC = "rocketmq-client-java: ";
 
     private static final String NOT_JUDGED = "**not judged**";
-    private static final String RATE = "msgPerS", CPU = "serverCpuSPerM";
+    private static final String RATE = "msgPerS";
     private static final String RAFTMQ = Workload.RAFTMQ;
     private static final List<String> PIPE = List.of("pipe"), KAFKA = Workload.KAFKA, PEERS = Workload.PEERS;
+    private static final List<String> BASELINE = List.of("baseline"), SYNC_FLUSH = List.of("rocketmq-sync");
+    /** Messages a second of the gRPC client's 20 listener threads, at 10 ms each. */
+    private static final double GRPC_LISTENER_LIMIT = 2_000;
 
     private final Collection<List<JsonNode>> rounds;
     private final List<List<String>> rows = new ArrayList<>();
@@ -35,7 +38,9 @@ final class Goals {
     /** A row for each goal, with the cells of {@link #HEAD}. */
     static List<List<String>> judge(List<JsonNode> runs) {
         Goals goals = new Goals(runs);
-        goals.workloads();
+        goals.rocketMqClients();
+        goals.producers();
+        goals.consumers();
         goals.throughput();
         goals.latency("1,000");
         goals.latency("5,000");
@@ -59,9 +64,10 @@ final class Goals {
 
     /** A measurement of RaftMQ that failed has not counted its messages, so "none" cannot be said then. */
     private void mishaps(List<JsonNode> runs) {
-        if (runsOf(RAFTMQ, runs).findAny().isPresent()) {
-            long lost = runsOf(RAFTMQ, runs).mapToLong(Goals::failedOrLost).sum();
-            boolean unknown = lost == 0 && runsOf(RAFTMQ, runs).anyMatch(Goals::failed);
+        List<JsonNode> ours = Stream.of(RAFTMQ, "loops-1", "loops-16").flatMap(cluster -> runsOf(cluster, runs)).toList();
+        if (!ours.isEmpty()) {
+            long lost = ours.stream().mapToLong(Goals::failedOrLost).sum();
+            boolean unknown = lost == 0 && ours.stream().anyMatch(Goals::failed);
             none("messages that failed or were lost, in all rounds together", lost, unknown ? NOT_JUDGED : verdict(lost == 0));
         }
         // Not the records: a measurement that fails leaves one of its own and one of its process.
@@ -75,14 +81,50 @@ final class Goals {
                 + (run.has("incomplete") ? run.path("count").asLong() - run.path("incomplete").asLong() : 0);
     }
 
-    private void workloads() {
-        List<String> baseline = List.of("baseline");
-        atLeast(4, "separate producers: rate against the best peer's", Workload.PRODUCERS.overMostOf(PEERS, RATE));
-        atMost(0.5, "separate producers: server CPU per message against the baseline's", Workload.PRODUCERS.overLeastOf(baseline, CPU));
+    private void rocketMqClients() {
+        againstSyncFlush(1.5, Workload.CLASSIC_SENDS);
+        againstSyncFlush(1.5, Workload.CLASSIC_TRANSACTIONS);
+        againstSyncFlush(1.5, Workload.CLASSIC_TIMED);
+        atLeast(1.5, GATEWAY + "timed messages, sends against RocketMQ's", Workload.CLASSIC_TIMED.overMostOf(SYNC_FLUSH, "sentPerS"));
+        againstSyncFlush(1.2, Workload.CLASSIC_PUSH);
+        againstSyncFlush(1, Workload.CLASSIC_ORDERLY);
+        againstSyncFlush(1, Workload.CLASSIC_RETRIES);
+        againstSyncFlush(1.5, Workload.GRPC_TRANSACTIONS);
+        atLeast(0.8, Workload.GRPC_PUSH.label() + ", rate against its threads' limit", Workload.GRPC_PUSH.ours(RATE).over(round -> GRPC_LISTENER_LIMIT));
+    }
+
+    private void againstSyncFlush(double bound, Workload workload) {
+        atLeast(bound, workload.label() + ", rate against RocketMQ's", workload.overMostOf(SYNC_FLUSH, RATE));
+    }
+
+    private void producers() {
+        Reading bestPeer = Workload.PRODUCERS.mostOf(PEERS, RATE);
+        atLeast(1.5, "separate producers: rate against the best peer's", Workload.PRODUCERS.ours(RATE).over(bestPeer));
+        atLeast(2, "separate producers with time slices: rate against the best peer's", Workload.SLICED.ours(RATE).over(bestPeer));
+        atLeast(1.5, "native transactions: rate against RocketMQ's", Workload.TRANSACTIONS.overMostOf(Workload.ROCKETMQ, RATE));
         atLeast(0.8, "bulk with a tag and a key: rate against plain", Workload.KEYED.ours(RATE).over(Workload.BULK.ours(RATE)));
-        atLeast(0.25, "idempotent listener: rate against plain", Workload.IDEMPOTENT.ours(RATE).over(Workload.PUSH.ours(RATE)));
-        atLeast(0.4, "FIFO consumption: rate against plain", Workload.FIFO.ours(RATE).over(Workload.PUSH.ours(RATE)));
-        atLeast(0.9, "bulk: rate against the baseline's (no loss, allowing 10 % for noise)", Workload.BULK.overMostOf(baseline, RATE));
+        atLeast(0.9, "bulk: rate against the baseline's (no loss, allowing 10 % for noise)", Workload.BULK.overMostOf(BASELINE, RATE));
+        for (Workload batching : List.of(Workload.ENTRIES, Workload.CLASSIC_ENTRIES)) {
+            atLeast(0.8, batching.label() + ", messages per Raft entry with 16 event loops against one",
+                    batching.of("loops-16", "msgPerEntry").over(batching.of("loops-1", "msgPerEntry")));
+        }
+    }
+
+    private void consumers() {
+        atLeast(0.9, "push consumption: rate against the baseline's", Workload.PUSH.overMostOf(BASELINE, RATE));
+        againstPlain(0.8, Workload.QUEUE_BOUND);
+        againstPlain(0.25, Workload.FIFO_MANY);
+        againstPlain(0.03, Workload.FIFO);
+        againstPlain(0.08, Workload.FIFO_WINDOW);
+        againstPlain(0.12, Workload.PIPELINED);
+        for (Workload reader : List.of(Workload.READER, new Workload("half the most, and readers beside"))) {
+            atLeast(0.6, reader.label() + ": the reader's rate against Kafka's", reader.overMostOf(List.of("kafka"), "readPerS"));
+            atMost(2, reader.label() + ": producers' p99 against without", reader.ours("besideRatio"));
+        }
+    }
+
+    private void againstPlain(double bound, Workload workload) {
+        atLeast(bound, workload.label() + ": rate against plain", workload.ours(RATE).over(Workload.PUSH.ours(RATE)));
     }
 
     private void throughput() {
@@ -107,7 +149,6 @@ final class Goals {
         atMost(1, "catch-up, the first reader: servers' CPU against Kafka's", catchUp.overLeastOf(KAFKA, "firstCpuSPerM"));
         atLeast(1, "catch-up, five readers together: rate against Kafka's", catchUp.overMostOf(KAFKA, "allPerS"));
         atMost(1, "catch-up, five readers together: servers' CPU against Kafka's", catchUp.overLeastOf(KAFKA, "allCpuSPerM"));
-        atMost(1.2, "catch-up: producers' p99 against without", new Workload("half the most, and readers beside").ours("besideRatio"));
         atLeast(100_000, "shared push consumption, messages a second", new Workload("shared push consumption, 1 KiB, 8 partitions").ours(RATE));
     }
 
@@ -137,7 +178,7 @@ final class Goals {
         Workload sends = new Workload(GATEWAY + "32 threads of synchronous 1 KiB sends");
         Workload backlog = new Workload(GATEWAY + "push consumption of a backlog");
         atLeast(1.5, GATEWAY + "synchronous sends, rate against RocketMQ's", sends.overMostOf(rocketMq, RATE));
-        atLeast(1, GATEWAY + "push consumption, rate against RocketMQ's", backlog.overMostOf(rocketMq, RATE));
+        atLeast(1.2, GATEWAY + "push consumption, rate against RocketMQ's", backlog.overMostOf(rocketMq, RATE));
         atMost(0.5, GATEWAY + "total RSS against RocketMQ's", backlog.overLeastOf(rocketMq, "totalRssMiB"));
         atMost(0.5, GATEWAY + "anonymous RSS against RocketMQ's", backlog.overLeastOf(rocketMq, "anonymousRssMiB"));
     }

@@ -17,6 +17,10 @@ public final class Report {
 
     private static final List<Figure> FIGURES = List.of(
             new Figure("msgPerS", "messages a second", true),
+            new Figure("sentPerS", "sends a second", true),
+            new Figure("lastDeliveryS", "from the first send to the last delivery, s", false),
+            new Figure("firstPassPerS", "first deliveries a second", true),
+            new Figure("msgPerEntry", "messages per Raft entry", true),
             new Figure("firstPerS", "the first reader alone: messages a second", true),
             new Figure("firstCpuSPerM", "the first reader alone: CPU seconds of all servers a million", false),
             new Figure("firstCompilingS", "... CPU seconds of servers and client that went to compilers meanwhile", false),
@@ -122,7 +126,7 @@ public final class Report {
             return;
         }
         if (run.has("heaps")) {
-            String peer = run.path("peer").asText();
+            String peer = run.path("peer").asText().replace("-sync", "");
             boolean grpc = run.path("label").asText().startsWith(Goals.GRPC);
             heaps.put(
                     peer + " with " + (grpc ? Goals.GRPC : Goals.GATEWAY),
@@ -183,14 +187,14 @@ public final class Report {
                                 && run.getValue().containsKey(peer)))
                 .toList();
         ran.forEach(peer -> text.append(begin).append(peer).append(": ").append(DURABILITY.get(peer)).append(end));
-        if (runs.containsKey(Workload.BULK.label())) {
+        if (Workload.SUMMARY.stream().anyMatch(workload -> runs.containsKey(workload.label()))) {
             Standings.METHOD.forEach(line -> text.append(begin).append(line).append(end));
         }
         heaps.forEach((who, setup) -> text.append(begin + who + setup + end));
         if (!heaps.isEmpty()) {
             text.append(begin).append(MEMORY).append(end);
         }
-        text.append(begin).append(settings).append(end);
+        settings.lines().forEach(line -> text.append(begin).append(line).append(end));
         text.append(begin)
                 .append(Runtime.getRuntime().availableProcessors())
                 .append(" cores, Java ")

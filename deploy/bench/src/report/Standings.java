@@ -11,17 +11,18 @@ import java.util.stream.Stream;
 final class Standings {
     static final List<String> METHOD = List.of(
             "-large: the same cluster, with client batches of about 500 KiB as RaftMQ's (Kafka's default: 16 KiB; RocketMQ's: 32 messages)",
-            "workloads: RaftMQ, the baseline and Kafka are up together and alternate round by round. Each RocketMQ cluster runs alone"
-                    + " afterwards, so ratios against RocketMQ compare measurements taken minutes apart");
+            "each RocketMQ cluster runs alone, so ratios against RocketMQ compare measurements taken minutes apart");
 
     private static final String RATE = "msgPerS";
-    private static final List<Workload> WORKLOADS = List.of(
-            Workload.BULK, Workload.KEYED, Workload.BOTH, Workload.PRODUCERS, Workload.PACED, Workload.PUSH, Workload.IDEMPOTENT, Workload.FIFO);
+    private static final List<Workload> WORKLOADS = Workload.SUMMARY;
 
     private record Figure(String key, String title, boolean moreIsBetter) {}
 
     private static final List<Figure> COMPARED = List.of(
             new Figure(RATE, "messages a second", true),
+            new Figure("sentPerS", "sends a second", true),
+            new Figure("firstPassPerS", "first deliveries a second", true),
+            new Figure("readPerS", "messages a second to the reader", true),
             new Figure("serverCpuSPerM", "server CPU seconds per million", false),
             new Figure("clientCpuSPerM", "client CPU seconds per million", false),
             new Figure("sendP50ms", "until acknowledged, p50 ms", false),

@@ -12,7 +12,7 @@ record Workload(String label) {
     static final List<String> ROCKETMQ = List.of("rocketmq", "rocketmq-large", "rocketmq-sync", "rocketmq-sync-large");
     static final List<String> PEERS = Stream.concat(KAFKA.stream(), ROCKETMQ.stream()).toList();
 
-    // The suite "workloads"; src/core/Turns.java gives the labels.
+    // The suite "workloads"; src/core/Rows.java gives the labels.
     static final Workload BULK = new Workload("bulk");
     static final Workload KEYED = new Workload("bulk with a tag and a key");
     static final Workload BOTH = new Workload("producing and consuming at once");
@@ -21,6 +21,28 @@ record Workload(String label) {
     static final Workload PUSH = new Workload("push consumption");
     static final Workload IDEMPOTENT = new Workload("push consumption, idempotent listener");
     static final Workload FIFO = new Workload("push consumption, FIFO with 100 message groups");
+    static final Workload SLICED = new Workload("separate producers, one send in flight each, with time slices");
+    static final Workload TRANSACTIONS = new Workload("transactions");
+    static final Workload READER = new Workload("a catch-up reader beside producers");
+    static final Workload QUEUE_BOUND = new Workload("push consumption, queue-bound with 100 message groups");
+    static final Workload FIFO_WINDOW = new Workload("push consumption, FIFO with 100 message groups and an ack window");
+    static final Workload FIFO_MANY = new Workload("push consumption, FIFO with 20,000 message groups");
+    static final Workload PIPELINED = new Workload("push consumption, pipelined idempotent listener");
+    static final Workload ENTRIES = new Workload("batching of separate producers");
+    static final Workload CLASSIC_ENTRIES = new Workload(Goals.GATEWAY + "batching");
+    static final Workload CLASSIC_SENDS = new Workload(Goals.GATEWAY + "plain sends");
+    static final Workload CLASSIC_TRANSACTIONS = new Workload(Goals.GATEWAY + "transactions");
+    static final Workload CLASSIC_TIMED = new Workload(Goals.GATEWAY + "timed messages");
+    static final Workload CLASSIC_PUSH = new Workload(Goals.GATEWAY + "concurrent consumption");
+    static final Workload CLASSIC_ORDERLY = new Workload(Goals.GATEWAY + "orderly consumption");
+    static final Workload CLASSIC_RETRIES = new Workload(Goals.GATEWAY + "consumption with 10 % retries");
+    static final Workload GRPC_TRANSACTIONS = new Workload(Goals.GRPC + "transactions");
+    static final Workload GRPC_PUSH = new Workload(Goals.GRPC + "push consumption with a listener of 10 ms");
+
+    /** The rows of the summary, in order. */
+    static final List<Workload> SUMMARY = List.of(
+            CLASSIC_SENDS, CLASSIC_TRANSACTIONS, CLASSIC_TIMED, CLASSIC_PUSH, CLASSIC_ORDERLY, CLASSIC_RETRIES, GRPC_TRANSACTIONS, GRPC_PUSH,
+            BULK, KEYED, BOTH, PRODUCERS, SLICED, TRANSACTIONS, PACED, READER, PUSH, QUEUE_BOUND, FIFO, FIFO_WINDOW, FIFO_MANY, IDEMPOTENT, PIPELINED);
 
     Reading of(String broker, String figure) {
         return round -> values(round, broker, figure).findFirst().orElse(Double.NaN);
@@ -31,7 +53,11 @@ record Workload(String label) {
     }
 
     Reading overMostOf(List<String> others, String figure) {
-        return ours(figure).over(round -> values(round, others, figure).max().orElse(Double.NaN));
+        return ours(figure).over(mostOf(others, figure));
+    }
+
+    Reading mostOf(List<String> others, String figure) {
+        return round -> values(round, others, figure).max().orElse(Double.NaN);
     }
 
     Reading overLeastOf(List<String> others, String figure) {

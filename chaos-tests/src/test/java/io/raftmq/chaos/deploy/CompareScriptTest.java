@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code deploy/bench/compare} with a script in the place of Java. */
@@ -73,6 +74,14 @@ class CompareScriptTest {
         Script run = Script.run(Map.of(), "bench/compare", "--baseline", home.toString());
         assertThat(run.exitCode()).as(run.output()).isEqualTo(2);
         assertThat(run.output()).contains(home + " has no jars");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"blk, has no row blk", "classic, none of the selected brokers runs classic"})
+    void aRowThatCannotRunIsRefusedBeforeAnythingStarts(String row, String message) throws Exception {
+        Script run = Script.run(Map.of(), "bench/compare", "--brokers", "kafka", "--rows", "bulk," + row);
+        assertThat(run.exitCode()).as(run.output()).isEqualTo(2);
+        assertThat(run.output()).contains(message);
     }
 
     private void awaitLoad(String state, Process compare) throws IOException, InterruptedException {

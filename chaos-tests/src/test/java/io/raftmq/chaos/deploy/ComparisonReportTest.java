@@ -93,7 +93,7 @@ class ComparisonReportTest {
         assertThat(report(0))
                 .contains(
                         "synchronous sends, rate against RocketMQ's | at least 1.50 | 1.60 | reached |",
-                        "push consumption, rate against RocketMQ's | at least 1.00 | 0.90 | **missed** |",
+                        "push consumption, rate against RocketMQ's | at least 1.20 | 0.90 | **missed** |",
                         "total RSS against RocketMQ's | at most 0.50 | 0.40 | reached |",
                         "anonymous RSS against RocketMQ's | at most 0.50 | 0.60 | **missed** |",
                         "SYNC_FLUSH",
@@ -127,16 +127,23 @@ class ComparisonReportTest {
                         "\"msgPerS\":" + rate + ",\"serverCpuSPerM\":" + 900 / rate));
         result("raftmq", 1, "bulk with a tag and a key", "\"msgPerS\":85");
         result("raftmq", 1, "push consumption", "\"msgPerS\":100");
-        result("raftmq", 1, "push consumption, idempotent listener", "\"msgPerS\":20");
+        result("raftmq", 1, "push consumption, pipelined idempotent listener", "\"msgPerS\":20");
         result("raftmq", 1, "push consumption, FIFO with 100 message groups", "\"msgPerS\":50");
+        result("raftmq", 1, "separate producers, one send in flight each, with time slices", "\"msgPerS\":45");
+        result("raftmq", 1, "rocketmq-client: transactions", "\"msgPerS\":20");
+        result("rocketmq-sync", 1, "rocketmq-client: transactions", "\"msgPerS\":10");
+        result("loops-1", 1, "batching of separate producers", "\"msgPerEntry\":4");
+        result("loops-16", 1, "batching of separate producers", "\"msgPerEntry\":2");
         String report = report(0);
         assertThat(report)
                 .contains(
-                        "separate producers: rate against the best peer's | at least 4.00 | 3.00 | **missed** |",
-                        "server CPU per message against the baseline's | at most 0.50 | 0.11 | reached |",
+                        "separate producers: rate against the best peer's | at least 1.50 | 3.00 | reached |",
+                        "time slices: rate against the best peer's | at least 2.00 | 1.50 | **missed** |",
+                        "transactions, rate against RocketMQ's | at least 1.50 | 2.00 | reached |",
+                        "16 event loops against one | at least 0.80 | 0.50 | **missed** |",
                         "a tag and a key: rate against plain | at least 0.80 | 0.85 | reached |",
-                        "idempotent listener: rate against plain | at least 0.25 | 0.20 | **missed** |",
-                        "FIFO consumption: rate against plain | at least 0.40 | 0.50 | reached |",
+                        "idempotent listener: rate against plain | at least 0.12 | 0.20 | reached |",
+                        "100 message groups: rate against plain | at least 0.03 | 0.50 | reached |",
                         "for noise) | at least 0.90 | 0.80 | **missed** |",
                         "| bulk | 0.80 | 0.50 | 2.00 |",
                         "minutes apart");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The two workloads of the benchmark suite {@code gateway}, against topics in memory. */
+/** The benchmark's workloads for RocketMQ's clients, against topics in memory. */
 @Tag("cluster")
 class GatewayWorkloadsTest {
     @TempDir
@@ -34,6 +34,23 @@ class GatewayWorkloadsTest {
         Script run = run("refuse=30 lose=40");
         assertThat(run.exitCode()).as(run.output()).isOne();
         assertThat(run.output()).contains("1 of 100 messages were not delivered");
+    }
+
+    @Test
+    void aRowThatLosesMessagesFailsInEveryRoundAndTheOthersGoOn() throws Exception {
+        // Only the first row has a message with this number: the backlog of the second ends below it.
+        String words = "peers.Bench peers.StoringDriver mode=turns workloads=classic-sends,classic-push"
+                + " lose=40 backlog=10 warmSecs=0 turnSecs=0 maxSecs=0 rounds=3";
+        Script run = new BenchBuild(classes).run(words.split(" "));
+        assertThat(run.exitCode()).as(run.output()).isOne();
+        assertThat(run.output().lines().filter(line -> line.contains("plain sends")))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("1 of 64 messages were not delivered"),
+                        second -> assertThat(second).contains("1 of 64 messages were not delivered"),
+                        third -> assertThat(third).contains("skipped after repeated failures"));
+        assertThat(run.output().lines().filter(line -> line.contains("concurrent consumption")))
+                .hasSize(3)
+                .noneMatch(line -> line.contains("failed"));
     }
 
     private static Script run(String faults) throws Exception {

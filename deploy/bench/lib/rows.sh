@@ -1,0 +1,78 @@
+# shellcheck shell=bash
+# The rows of the suite workloads, and who runs each (sourced by compare). src/core/Rows.java defines their loads.
+
+# Prints the rows of a set, or the name itself if it is not a set.
+rows_in() {
+  case $1 in
+    default) echo bulk keyed both producers paced push idempotent fifo ;;
+    consumers) echo push queue-bound fifo fifo-window fifo-many idempotent pipelined ;;
+    classic) echo classic-sends classic-transactions classic-timed classic-push classic-orderly classic-retries ;;
+    grpc) echo grpc-transactions grpc-push ;;
+    loops) echo entries classic-entries ;;
+    *) echo "$1" ;;
+  esac
+}
+
+# Prints the clusters that can run a row. Fails for an unknown row.
+clusters_for() {
+  case $1 in
+    bulk | keyed | both | producers | paced) echo baseline raftmq kafka rocketmq rocketmq-sync ;;
+    push | queue-bound | fifo | fifo-many | idempotent) echo baseline raftmq ;;
+    sliced | fifo-window | pipelined | grpc-push) echo raftmq ;;
+    reader) echo raftmq kafka ;;
+    transactions) echo raftmq rocketmq rocketmq-sync ;;
+    classic-sends | classic-transactions | classic-timed | classic-push | classic-orderly | classic-retries | grpc-transactions)
+      echo raftmq rocketmq-sync
+      ;;
+    entries | classic-entries) echo loops-1 loops-16 ;;
+    *) return 1 ;;
+  esac
+}
+
+client_for() {
+  case $1 in
+    classic-* | grpc-*) echo "${1%%-*}" ;;
+    *) echo own ;;
+  esac
+}
+
+# The selected rows, separated by commas, of each load generator. Its key is CLUSTER.CLIENT.
+declare -A rows_of=()
+
+# usage: select_rows ROW_OR_SET,... BROKER...
+select_rows() {
+  local name row able cluster key taken selected=" ${*:2} "
+  [[ $selected != *" raftmq "* ]] || selected+="loops-1 loops-16 "
+  [[ $1 =~ ^[a-z-]+(,[a-z-]+)*$ ]] || fail "--rows must be names separated by commas, not '$1'" 2
+  for name in ${1//,/ }; do
+    taken=
+    for row in $(rows_in "$name"); do
+      able=$(clusters_for "$row") || fail "--rows has no row $row; try deploy/bench/compare --help" 2
+      for cluster in $able; do
+        [[ $selected == *" $cluster "* ]] || continue
+        taken=yes key=$cluster.$(client_for "$row")
+        [[ ,${rows_of[$key]:-}, == *",$row,"* ]] || rows_of[$key]+=${rows_of[$key]:+,}$row
+      done
+    done
+    [ -n "$taken" ] || [ "$name" = default ] || fail "none of the selected brokers runs $name" 2
+  done
+}
+
+# Prints the keys of a cluster's load generators.
+generators_of() {
+  local client
+  for client in own classic grpc; do [ -z "${rows_of[$1.$client]:-}" ] || echo "$1.$client"; done
+}
+
+# Prints what peers/fetch.sh must provide for the selected rows.
+drivers_of_rows() {
+  local key
+  for key in "${!rows_of[@]}"; do
+    case $key in
+      *.grpc) echo rocketmq grpc ;;
+      *.classic | rocketmq*) echo rocketmq ;;
+      loops-*) echo raftmq ;;
+      *) echo "${key%.*}" ;;
+    esac
+  done
+}
