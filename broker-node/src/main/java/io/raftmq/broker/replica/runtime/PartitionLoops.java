@@ -10,8 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Where partitions live: each on one of the node's event loops. What must wait for the disk waits beside them. */
 public final class PartitionLoops implements AutoCloseable {
-    private static final int BESIDE =
-            Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors() / 2));
+    private static final int BESIDE = 2;
     private static final int MAX_BESIDE = 8;
     private static final long STOP_SECONDS = 5;
 
