@@ -18,6 +18,9 @@ public final class ClusterLayout {
     /** More would overlap the next kind of port. */
     public static final int MAX_NODES = 9;
 
+    /** By node, in rotation. The default follows the cores, so a small machine would test only one event loop. */
+    private static final List<Integer> LOOPS = List.of(4, 1, 2);
+
     private final List<NodeLayout> nodes = new ArrayList<>();
     private final Map<String, String> settings;
     private volatile boolean rocketMq;
@@ -75,6 +78,9 @@ public final class ClusterLayout {
     public void writeConfig(NodeLayout node) {
         Map<String, String> keys = new TreeMap<>();
         keys.put("node.id", String.valueOf(node.id()));
+        keys.put(
+                "node.loops",
+                System.getProperty("chaos.loops", String.valueOf(LOOPS.get((node.id() - 1) % LOOPS.size()))));
         keys.put("listen.host", NodeLayout.HOST);
         keys.put("advertised.host", node.host());
         keys.put("data.dir", node.data().toString());

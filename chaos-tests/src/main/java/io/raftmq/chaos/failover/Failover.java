@@ -30,6 +30,9 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "The last line is: samples=N killed_p99_ms=M frozen_p99_ms=M ... deaf_p99_ms=M partitions=P"})
 public final class Failover implements Callable<Integer> {
+    /** A measurement sizes its nodes as a server does. */
+    private static final Map<String, String> SERVER_DEFAULTS = Map.of("node.loops", "0");
+
     private static final int NODES = 3;
 
     @Option(names = "--samples", paramLabel = "N", description = "Samples per failure kind; default 20")
@@ -76,8 +79,8 @@ public final class Failover implements Callable<Integer> {
         Path directory = Files.createTempDirectory("raftmq-failover-");
         Map<LeaderLoss, List<Long>> measured = new TreeMap<>();
         try (ProcessCluster cluster = networked
-                ? ProcessCluster.networked(directory, NODES, Map.of())
-                : ProcessCluster.of(directory, NODES, Map.of())) {
+                ? ProcessCluster.networked(directory, NODES, SERVER_DEFAULTS)
+                : ProcessCluster.of(directory, NODES, SERVER_DEFAULTS)) {
             // Whatever ends this process short of kill -9, no node outlives it, and none that is frozen.
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::stop, "stop-cluster"));
             cluster.start();

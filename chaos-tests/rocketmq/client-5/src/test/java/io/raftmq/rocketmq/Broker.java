@@ -20,6 +20,12 @@ import java.util.stream.IntStream;
  * {@code -Drocketmq.external=127.0.0.1:PORT} they use a real RocketMQ at that name server address instead.
  */
 public final class Broker implements AutoCloseable {
+    /** The number of event loops for every node whose test needs no particular one; null if it is not given. */
+    static final String FORCED_LOOPS = System.getProperty("chaos.loops");
+
+    /** A setting for fault and contract tests. The default follows the cores, so a small machine would test only one event loop. */
+    public static final String SEVERAL_LOOPS = "node.loops=" + (FORCED_LOOPS == null ? "4" : FORCED_LOOPS);
+
     private static final String EXTERNAL = System.getProperty("rocketmq.external", "");
     private static final Path DEPLOY =
             Path.of(System.getProperty("raftmq.deploy")).toAbsolutePath().normalize();
@@ -61,6 +67,9 @@ public final class Broker implements AutoCloseable {
                 "log.segment.bytes=32MiB"));
         if (scripts.equals(DEPLOY) && Arrays.stream(settings).noneMatch(each -> each.startsWith(PAUSE_TOLERANCE))) {
             start.addAll(List.of("--set", PAUSE_TOLERANCE + "10s"));
+        }
+        if (FORCED_LOOPS != null) {
+            start.addAll(List.of("--set", SEVERAL_LOOPS));
         }
         for (String setting : settings) {
             start.addAll(List.of("--set", setting));

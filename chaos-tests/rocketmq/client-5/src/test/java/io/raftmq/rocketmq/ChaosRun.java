@@ -35,7 +35,8 @@ public record ChaosRun(String workload, Class<?> clients, List<String> kinds) {
                         "--report=" + report)
                 .redirectErrorStream(true);
         builder.environment().put("RAFTMQ_NO_BUILD", "yes");
-        builder.environment().put("RAFTMQ_JVM_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + directory);
+        String loops = Broker.FORCED_LOOPS == null ? "" : " -Dchaos.loops=" + Broker.FORCED_LOOPS;
+        builder.environment().put("RAFTMQ_JVM_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + directory + loops);
         builder.environment()
                 .put("RAFTMQ_ROCKETMQ_CLIENTS", writeClientArguments(directory).toString());
 

@@ -30,7 +30,7 @@ class NodeKillTest {
     void noPlainSynchronousSendFailsAndPushConsumersMove() throws Exception {
         assumeTrue(Broker.isRaftMq(), "needs a cluster of its own");
         int victim = 1 + Math.floorMod(Long.getLong("chaos.seed", 1), 3);
-        try (Broker broker = Broker.start("kill", 3);
+        try (Broker broker = Broker.start("kill", 3, Broker.SEVERAL_LOOPS);
                 Clients clients = new Clients(broker)) {
             String topic = Clients.name("orders");
             broker.raftmq("topic", "create", topic, "--partitions", "6");

@@ -59,7 +59,7 @@ public final class Site implements AutoCloseable {
     static Broker startRaftMq(String name, int nodes) throws Exception {
         return LAST_RELEASE
                 ? Broker.startRelease(ReleaseBuild.root().resolve("deploy"), name + "-release", nodes)
-                : Broker.start(name, nodes);
+                : Broker.start(name, nodes, Broker.SEVERAL_LOOPS);
     }
 
     public static String name(String prefix) {
