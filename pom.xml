@@ -75,7 +75,7 @@
 
     <!-- RocksDB and Netty open JDK internals only where these flags let them. The metaspace size spares the full collections of
          class loading, and without performance data no collection waits for the disk. Both would pause the nodes under test. -->
-    <test.jvm.flags>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:-UsePerfData -Dio.netty.leakDetection.level=simple -Dcom.google.protobuf.use_unsafe_pre22_gencode=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.jvm.flags>
+    <test.jvm.flags>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:-UsePerfData -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dio.netty.leakDetection.level=simple -Dcom.google.protobuf.use_unsafe_pre22_gencode=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.jvm.flags>
     <!-- A test that hangs is stopped, with every thread's stack printed; a module whose tests cannot even be stopped, too. -->
     <test.limits>
       junit.jupiter.execution.timeout.default=5 m
@@ -410,7 +410,8 @@
       <!-- Error Prone, and NullAway for main sources. They take longer than the compiler itself, so CI runs them beside the tests. -->
       <id>lint</id>
       <properties>
-        <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.*</errorprone.plugin>
+        <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
+        <errorprone.plugin>-Xplugin:ErrorProne ${errorprone.warnings} -XepExcludedPaths:.*/generated-(test-)?sources/.*</errorprone.plugin>
       </properties>
       <build>
         <pluginManagement>
