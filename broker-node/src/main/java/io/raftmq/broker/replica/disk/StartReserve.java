@@ -3,6 +3,7 @@ package io.raftmq.broker.replica.disk;
 import io.raftmq.broker.replica.host.DiskWatch;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -49,9 +50,13 @@ public final class StartReserve {
         }
         SplittableRandom random = new SplittableRandom();
         byte[] block = new byte[64 << 10];
+        long[] words = new long[block.length / Long.BYTES];
         try (OutputStream out = Files.newOutputStream(file)) {
             for (long written = 0; written < bytes; written += block.length) {
-                random.nextBytes(block);
+                for (int i = 0; i < words.length; i++) {
+                    words[i] = random.nextLong(); // nextBytes stores single bytes, which slows a start
+                }
+                ByteBuffer.wrap(block).asLongBuffer().put(words);
                 out.write(block);
             }
         } catch (IOException e) {
