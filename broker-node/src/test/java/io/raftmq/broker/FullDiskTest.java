@@ -198,6 +198,7 @@ class FullDiskTest {
                 assertThat(reply.code()).isEqualTo(ErrorCode.DISK_FULL);
                 assertThat(reply.failure().getRetryAfterMs()).isPositive();
                 refusedSince = refused++ == 0 ? System.nanoTime() : refusedSince;
+                Thread.sleep(20);
             } else {
                 stored++;
                 refused = 0;

@@ -229,7 +229,8 @@ final class ModelCluster {
     }
 
     private void compare() {
-        if (replicas.get(0).applied == replicas.get(1).applied) {
+        if (replicas.get(0).applied == replicas.get(1).applied
+                && !replicas.get(0).state.hasSameBytesAs(replicas.get(1).state)) {
             assertThat(replicas.get(0).state.dump())
                     .as("two replicas at the same index")
                     .isEqualTo(replicas.get(1).state.dump());

@@ -21,7 +21,6 @@ import io.raftmq.store.state.StateStore;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +115,7 @@ class StateHashModelTest {
                 restarted.load(restartedState);
                 replay(entry, steady, steadyState);
                 replay(entry, restarted, restartedState);
-                if (!Arrays.deepEquals(contents(restartedState), contents(steadyState))) {
+                if (!restartedState.hasSameBytesAs(steadyState)) {
                     assertThat(restartedState.dump())
                             .as("seed %s, entry %s", seed, entry.index())
                             .containsExactlyInAnyOrderEntriesOf(steadyState.dump());
@@ -173,12 +172,6 @@ class StateHashModelTest {
         machine.replay(entry.index(), entry.term(), entry.payload(), batch);
         batch.commit();
         machine.tellSettled();
-    }
-
-    private static Object[] contents(StateReader state) {
-        List<byte[]> contents = new ArrayList<>();
-        state.scan(new byte[0], END, (key, value) -> contents.add(key) && contents.add(value));
-        return contents.toArray();
     }
 
     private static void addRecordTypes(Entry entry, Set<Integer> types) {

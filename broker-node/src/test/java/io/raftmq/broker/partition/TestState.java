@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +61,22 @@ public final class TestState implements StateReader {
                         e -> hex.formatHex(e.getKey()), e -> hex.formatHex(e.getValue()), (a, b) -> b, TreeMap::new));
     }
 
+    /** Much cheaper than comparing dumps. */
+    boolean hasSameBytesAs(TestState other) {
+        if (map.size() != other.map.size()) {
+            return false;
+        }
+        var others = other.map.entrySet().iterator();
+        for (Map.Entry<byte[], byte[]> entry : map.entrySet()) {
+            Map.Entry<byte[], byte[]> expected = others.next();
+            if (!Arrays.equals(entry.getKey(), expected.getKey())
+                    || !Arrays.equals(entry.getValue(), expected.getValue())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     int size() {
         return map.size();
     }
@@ -82,11 +97,11 @@ public final class TestState implements StateReader {
 
     @Override
     public boolean floor(byte[] from, byte[] key, Visitor visitor) {
-        NavigableMap<byte[], byte[]> range = map.subMap(from, true, key, true);
-        if (range.isEmpty()) {
+        Map.Entry<byte[], byte[]> last = map.subMap(from, true, key, true).lastEntry();
+        if (last == null) {
             return false;
         }
-        visitor.visit(range.lastEntry().getKey(), range.lastEntry().getValue());
+        visitor.visit(last.getKey(), last.getValue());
         return true;
     }
 }

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that must not start says why, in words that say what to do, and ends. */
+@ExtendWith(SharedClassArchive.class)
 class RefusedStartIT {
     private static final Duration ENDS = Duration.ofSeconds(60);
 

@@ -37,6 +37,7 @@ record BenchBuild(Path classes) {
         return Script.run(
                 Map.of("CLASSPATH", classes + File.pathSeparator + CLASS_PATH),
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                mainClassAndWords);
+                Stream.concat(Stream.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"), Stream.of(mainClassAndWords))
+                        .toArray(String[]::new));
     }
 }

@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The classes of one module once more, those of one source with a bug in them; never written to disk. */
 final class PlantedWorld extends ClassLoader {
+    private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+
+    /** Stays open, so that the jars of the class path are indexed once for all bugs. */
+    private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
+
     private final List<String> packages;
     private final Map<String, byte[]> planted;
 
@@ -40,24 +45,21 @@ final class PlantedWorld extends ClassLoader {
     }
 
     private static Map<String, byte[]> compiled(PlantedBug bug) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         StringWriter complaints = new StringWriter();
-        try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null);
-                InMemory outputs = new InMemory(files)) {
-            boolean compiles = compiler.getTask(
-                            complaints,
-                            outputs,
-                            null,
-                            List.of("-proc:none", "-nowarn", "-implicit:none", "-cp", classPath),
-                            null,
-                            List.of(new Source(bug.type(), bug.source())))
-                    .call();
-            if (!compiles) {
-                throw new IllegalStateException(bug + " does not compile: " + complaints);
-            }
-            return outputs.classes();
+        InMemory outputs = new InMemory(FILES);
+        boolean compiles = COMPILER.getTask(
+                        complaints,
+                        outputs,
+                        null,
+                        List.of("-proc:none", "-nowarn", "-implicit:none", "-cp", classPath),
+                        null,
+                        List.of(new Source(bug.type(), bug.source())))
+                .call();
+        if (!compiles) {
+            throw new IllegalStateException(bug + " does not compile: " + complaints);
         }
+        return outputs.classes();
     }
 
     @Override
