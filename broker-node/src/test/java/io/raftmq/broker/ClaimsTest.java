@@ -113,10 +113,14 @@ class ClaimsTest {
         }
         Map<String, Integer> processed = new ConcurrentHashMap<>();
         MessageListener listener = client.claims()
-                .idempotent(IdempotentOptions.byKey("billing").withLease(Duration.ofSeconds(5)), message -> {
-                    processed.merge(message.keys().get(0), 1, Integer::sum);
-                    return ConsumeResult.SUCCESS;
-                });
+                .idempotent(
+                        IdempotentOptions.byKey("billing")
+                                .withLease(Duration.ofSeconds(5))
+                                .withMaxPendingSuccesses(4_096),
+                        message -> {
+                            processed.merge(message.keys().get(0), 1, Integer::sum);
+                            return ConsumeResult.SUCCESS;
+                        });
         PushConsumerOptions options = PushConsumerOptions.builder("billing")
                 .subscribe("orders")
                 .startFrom(StartFrom.earliest())
@@ -140,16 +144,12 @@ class ClaimsTest {
         Map<String, AtomicInteger> processed = new ConcurrentHashMap<>();
         AtomicInteger skippedOrDone = new AtomicInteger();
         MessageListener listener = client.claims()
-                .idempotent(
-                        IdempotentOptions.byKey("billing")
-                                .withWaiting(Duration.ofSeconds(5))
-                                .withMaxPendingSuccesses(4_096),
-                        message -> {
-                            processed
-                                    .computeIfAbsent(message.keys().get(0), key -> new AtomicInteger())
-                                    .incrementAndGet();
-                            return ConsumeResult.SUCCESS;
-                        });
+                .idempotent(IdempotentOptions.byKey("billing").withWaiting(Duration.ofSeconds(5)), message -> {
+                    processed
+                            .computeIfAbsent(message.keys().get(0), key -> new AtomicInteger())
+                            .incrementAndGet();
+                    return ConsumeResult.SUCCESS;
+                });
         PushConsumerOptions options = PushConsumerOptions.builder("billing")
                 .subscribe("orders")
                 .startFrom(StartFrom.earliest())
