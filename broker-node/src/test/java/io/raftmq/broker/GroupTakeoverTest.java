@@ -155,15 +155,14 @@ class GroupTakeoverTest {
     }
 
     private PushConsumer push(PushMode mode) {
-        PushConsumer consumer = client.pushConsumer(
-                PushConsumerOptions.builder(name)
-                        .mode(mode)
-                        .subscribe(name, "a")
-                        .build(),
-                message -> {
-                    received.add(new String(message.body(), ISO_8859_1));
-                    return ConsumeResult.SUCCESS;
-                });
+        return push(PushConsumerOptions.builder(name).mode(mode).subscribe(name, "a"));
+    }
+
+    private PushConsumer push(PushConsumerOptions.Builder options) {
+        PushConsumer consumer = client.pushConsumer(options.build(), message -> {
+            received.add(new String(message.body(), ISO_8859_1));
+            return ConsumeResult.SUCCESS;
+        });
         consumer.start();
         return consumer;
     }
@@ -230,6 +229,43 @@ class GroupTakeoverTest {
         Nodes.await(
                 "the dead letter is counted once",
                 () -> client.admin().groupLedger(name).counts().of(GroupLedger.Part.DEAD_LETTERED) == 1);
+    }
+
+    @Test
+    void aQueueBoundConsumerSkipsWhatWasAckedInsideABatch() throws Exception {
+        name = "acked-inside";
+        cluster.awaitPreferredLeader(cluster.createTopic(name, 1));
+        int count = 200;
+        try (Producer producer = client.producer()) {
+            IntStream.range(0, count)
+                    .mapToObj(i -> producer.sendAsync(
+                            Message.builder(name).tag("a").body("body-" + i).build()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        try (SimpleConsumer shared = client.simpleConsumer(SimpleConsumerOptions.builder(name)
+                .subscribe(name)
+                .startFrom(StartFrom.earliest())
+                .build())) {
+            List<MessageView> leased = new ArrayList<>();
+            Nodes.await(
+                    "all are leased",
+                    () -> leased.addAll(shared.receive(count, LONG, Duration.ofSeconds(1))) && leased.size() == count);
+            shared.ack(
+                    leased.stream().filter(message -> message.offset() % 4 == 1).toList());
+        }
+        List<String> unacked = IntStream.range(0, count)
+                .filter(i -> i % 4 != 1)
+                .mapToObj(i -> "body-" + i)
+                .toList();
+        // With little room, its fetches run ahead of its position.
+        try (PushConsumer unused = push(PushConsumerOptions.builder(name)
+                .mode(PushMode.QUEUE_BOUND)
+                .subscribe(name)
+                .maxPendingMessages(1))) {
+            Nodes.await("the others arrive", () -> received.containsAll(unacked));
+        }
+        assertThat(received).containsExactlyInAnyOrderElementsOf(unacked);
     }
 
     @Test

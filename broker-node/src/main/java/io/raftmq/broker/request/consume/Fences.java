@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.partition.result.FetchRange;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.BatchRef;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.ReadFence;
@@ -93,6 +94,25 @@ final class Fences {
         return request.hasFence() && !request.getFence().getClassic().getBroadcast()
                 ? leader.leader().fetchRange(request.getFence().getGroup(), request.getOffset())
                 : new FetchRange(request.getOffset(), Long.MAX_VALUE);
+    }
+
+    /**
+     * Leaves out the messages of the first batch that precede the fetch's offset. A native consumer that reads ahead drops only those
+     * before its position, so it would deliver the ones that it was told to {@linkplain #skipTo skip}.
+     */
+    static void startAtOffset(FetchRequest request, FetchResponse.Builder response) {
+        if (request.hasFence() && !request.getFence().hasClassic() && response.getBatchesCount() > 0) {
+            BatchRef first = response.getBatches(0);
+            long before = request.getOffset() - first.getBaseOffset();
+            if (before > 0 && before < first.getCount()) {
+                response.setBatches(
+                        0,
+                        first.toBuilder()
+                                .setBaseOffset(request.getOffset())
+                                .setFirstSlot(first.getFirstSlot() + (int) before)
+                                .setCount(first.getCount() - (int) before));
+            }
+        }
     }
 
     /** Responds with just the next offset if the fetch starts before its range, and returns whether it did. */

@@ -196,8 +196,9 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
             if (group == null) {
                 leader.counted().pulled(request.getMetricsGroup(), cut.messages(), cut.bytes());
             }
-            leader.answerWithBatches(
-                    call, header.addAllBatches(BatchRefs.of(cut.batches())).build(), cut.batches());
+            header.addAllBatches(BatchRefs.of(cut.batches()));
+            Fences.startAtOffset(request, header);
+            leader.answerWithBatches(call, header.build(), cut.batches());
             return Attempt.ANSWERED;
         }
 
