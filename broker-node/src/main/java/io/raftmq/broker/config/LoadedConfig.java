@@ -80,13 +80,13 @@ public record LoadedConfig(
         }
         int logFilesKept = values.integer(Setting.LOG_FILE_KEEP);
         TrustedProxies.read(values);
-        values.flag(Setting.CONFIG_OVERRIDES);
         values.number(Setting.NET_MAX_RESPONSE_MEMORY);
         values.exactlyOneOf(Setting.DISK_FULL_POLICY, LiveKeys.DISK_POLICIES);
         if (values.origin(Setting.LOG_LEVEL.key())
                 != ConfigOrigin.ORIGIN_ENVIRONMENT) { // the variable has always taken any text
             values.oneOf(Setting.LOG_LEVEL, LiveKeys.LEVELS);
         }
+        values.checkKinds();
         List<String> problems = new ArrayList<>(fileProblems);
         problems.addAll(values.problems());
         if (!problems.isEmpty()) {

@@ -137,6 +137,19 @@ final class SettingValues {
         problems.add(key + ": " + what + (sources.containsKey(key) ? " (" + sources.get(key) + ")" : ""));
     }
 
+    /** Adds a problem for each value that is not of its setting's kind, unless it has one. Some are read only later. */
+    void checkKinds() {
+        texts.forEach((setting, text) -> {
+            try {
+                standard(setting, text);
+            } catch (ValueException | InvalidPathException e) {
+                if (problems.stream().noneMatch(known -> known.startsWith(key(setting) + ": "))) {
+                    problem(setting, String.valueOf(e.getMessage()));
+                }
+            }
+        });
+    }
+
     /** A valid setting in its standard spelling; a path is absolute. */
     private LoadedConfig.Value inForce(Setting setting) {
         String text = standard(setting, text(setting));
