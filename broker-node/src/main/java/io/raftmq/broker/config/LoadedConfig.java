@@ -80,7 +80,6 @@ public record LoadedConfig(
         }
         int logFilesKept = values.integer(Setting.LOG_FILE_KEEP);
         TrustedProxies.read(values);
-        values.number(Setting.NET_MAX_RESPONSE_MEMORY);
         values.exactlyOneOf(Setting.DISK_FULL_POLICY, LiveKeys.DISK_POLICIES);
         if (values.origin(Setting.LOG_LEVEL.key())
                 != ConfigOrigin.ORIGIN_ENVIRONMENT) { // the variable has always taken any text

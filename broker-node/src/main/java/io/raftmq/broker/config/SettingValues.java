@@ -137,17 +137,20 @@ final class SettingValues {
         problems.add(key + ": " + what + (sources.containsKey(key) ? " (" + sources.get(key) + ")" : ""));
     }
 
-    /** Adds a problem for each value that is not of its setting's kind, unless it has one. Some are read only later. */
+    /** Checks each number, flag and path that has no problem yet, since some are read only later. */
     void checkKinds() {
-        texts.forEach((setting, text) -> {
-            try {
-                standard(setting, text);
-            } catch (ValueException | InvalidPathException e) {
-                if (problems.stream().noneMatch(known -> known.startsWith(key(setting) + ": "))) {
-                    problem(setting, String.valueOf(e.getMessage()));
-                }
+        for (Setting setting : texts.keySet()) {
+            if (problems.stream().anyMatch(known -> known.startsWith(key(setting) + ": "))) {
+                continue;
             }
-        });
+            if (setting.kind().isNumber()) {
+                number(setting);
+            } else if (setting.kind() == ValueKind.BOOLEAN) {
+                flag(setting);
+            } else if (setting.kind() == ValueKind.PATH) {
+                path(setting);
+            }
+        }
     }
 
     /** A valid setting in its standard spelling; a path is absolute. */
