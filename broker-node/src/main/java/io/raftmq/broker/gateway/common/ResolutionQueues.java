@@ -53,7 +53,7 @@ final class ResolutionQueues {
         }
     }
 
-    /** Sends all that wait. Called before each batch of messages, which therefore never overtakes them. */
+    /** Sends all that wait. Called before each batch of messages, which overtakes them only if their request is retried. */
     void flush(GroupId partition) {
         Queue queue = queues.get(partition);
         if (queue != null) {

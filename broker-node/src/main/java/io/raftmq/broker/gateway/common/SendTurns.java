@@ -132,7 +132,7 @@ final class SendTurns {
         turn.timer = turn.loop.schedule(() -> startOverdue(turn), MAX_WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Whether the threads that have the turn are on their way to this queue. */
+    /** Whether the threads that have the turn will reach this queue within a few sends. */
     private boolean waitsToMerge(Turn turn) {
         return rotation.isDetected()
                 && current != null

@@ -44,7 +44,7 @@ class ClientCacheTest {
         assertThat(pausesUntilServed()).isEmpty();
     }
 
-    /** A client divides its cache anew with each queue that it starts. */
+    /** A client divides its cache again with each queue that it starts. */
     @Test
     void aCacheThatHasShrunkToOneMessageWaitsOnce() {
         hold(0);
