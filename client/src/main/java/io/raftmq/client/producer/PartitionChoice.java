@@ -106,6 +106,10 @@ final class PartitionChoice {
         return messagesOfTurn.get() >= SHARE;
     }
 
+    boolean hasTurnBegun() {
+        return messagesOfTurn.get() > 0;
+    }
+
     /** Ends the turn of {@code partition}. */
     void passOn(int partition, int partitions) {
         int seen = current.get();

@@ -44,6 +44,10 @@ final class PartitionLink {
         this.partition = partition;
     }
 
+    boolean sendsHalfMessages() {
+        return terms != null;
+    }
+
     String topic() {
         return topic;
     }

@@ -127,6 +127,15 @@ final class PartitionSender {
         return filled || !queue.isGathering() || queue.gatheredBytes() >= window.enough();
     }
 
+    /** These gather behind one request in flight: each batch of them costs a second Raft entry for its commits. */
+    boolean sendsHalfMessages() {
+        return link.sendsHalfMessages();
+    }
+
+    synchronized boolean isIdle() {
+        return queue.oldest() == null && !queue.isGathering();
+    }
+
     synchronized boolean gathersUnbound() {
         return queue.gathersUnbound();
     }
@@ -194,7 +203,7 @@ final class PartitionSender {
 
     private boolean isBigEnough() {
         long enough = window.enough();
-        boolean leavesAsItIs = onTheWay < EAGER && (ripe || enough == 0);
+        boolean leavesAsItIs = onTheWay < (sendsHalfMessages() ? 1 : EAGER) && (ripe || enough == 0);
         return queue.isGathering() && (leavesAsItIs || (enough > 0 && queue.gatheredBytes() >= enough));
     }
 

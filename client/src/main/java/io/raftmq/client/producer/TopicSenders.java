@@ -110,10 +110,13 @@ final class TopicSenders {
             int partition = choice.inTurn(partitions);
             PartitionSender sender = sender(partition);
             synchronized (sender) {
-                if (choice.isShareUsedUp() && !sender.gathersUnbound()) {
+                boolean staysWhileBusy = sender.sendsHalfMessages();
+                if ((choice.isShareUsedUp() && !sender.gathersUnbound())
+                        || (staysWhileBusy && choice.hasTurnBegun() && (sender.isIdle() || sender.isStalled()))) {
                     choice.passOn(partition, partitions);
                 } else if (choice.inTurn(partitions) == partition) {
-                    choice.went(partition, sender.append(encoded, size, send, false), partitions);
+                    boolean left = sender.append(encoded, size, send, false);
+                    choice.went(partition, left && !staysWhileBusy, partitions);
                     return;
                 }
             }

@@ -18,9 +18,14 @@ import io.raftmq.client.fake.Fault;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -76,6 +81,34 @@ class CheckedProducerTest {
         RaftMqException failure = catchThrowableOfType(RaftMqException.class, transaction::commit);
         assertThat(failure.code()).isEqualTo(FailureCode.FORBIDDEN);
         assertThat(failure.outcomeUnknown()).isTrue();
+    }
+
+    @Test
+    void halfMessagesGatherBehindOneInFlightAndOtherwiseTakeThePartitionsInTurn() {
+        cluster.createTopic("wide", 4);
+        TransactionProducer producer = client.transactionProducer(
+                TransactionProducerOptions.builder("g").topic("wide").build(), question -> TransactionDecision.UNKNOWN);
+        Supplier<Integer> begin = () -> producer.begin(List.of(Message.of("wide", new byte[1])))
+                .ids()
+                .get(0)
+                .partition();
+        assertThat(Stream.generate(begin).limit(4)).containsExactlyInAnyOrder(0, 1, 2, 3);
+
+        CompletableFuture<Void> stored = new CompletableFuture<>();
+        cluster.broker(1).script(frame -> frame.api() == ApiKey.PRODUCE ? new Fault.Hold(stored) : null);
+        Queue<Integer> partitions = new ConcurrentLinkedQueue<>();
+        for (int i = 0; i < 6; i++) {
+            Thread thread = new Thread(() -> partitions.add(begin.get()));
+            thread.start();
+            Await.until(
+                    "it waits for its half message",
+                    () -> Arrays.toString(thread.getStackTrace()).contains("CompletableFuture.waitingGet"));
+        }
+        stored.complete(null);
+
+        Await.until("all are stored", () -> partitions.size() == 6);
+        assertThat(partitions).containsOnly(partitions.element());
+        assertThat(cluster.count(ApiKey.PRODUCE)).isEqualTo(4 + 2);
     }
 
     @Test
