@@ -7,6 +7,8 @@ import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.IdempotentOptions;
 import io.raftmq.client.MessageListener;
 import io.raftmq.client.MessageView;
+import io.raftmq.client.PushConsumerOptions;
+import io.raftmq.client.PushMode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.claim.ClaimBatches.Claim;
 import io.raftmq.client.net.Blocking;
@@ -59,8 +61,27 @@ public final class ClaimPipeline {
 
     /** Null unless the listener is an idempotent one whose deliveries wait long enough for a key that is claimed ahead. */
     public static @Nullable ClaimPipeline of(MessageListener listener) {
-        ClaimPipeline pipeline = listener instanceof IdempotentListener idempotent ? idempotent.newPipeline() : null;
-        return pipeline == null || pipeline.options.waiting().compareTo(MAX_HOLD.multipliedBy(2)) < 0 ? null : pipeline;
+        return listener instanceof IdempotentListener idempotent && waitsLongEnough(idempotent.options())
+                ? idempotent.newPipeline()
+                : null;
+    }
+
+    /** Refuses pending successes in a consumer that could never have one. */
+    public static void checkSupported(MessageListener listener, PushConsumerOptions consumer) {
+        if (listener instanceof IdempotentListener idempotent
+                && idempotent.options().maxPendingSuccesses() > 0
+                && (consumer.mode() != PushMode.SHARED
+                        || consumer.orderly()
+                        || !consumer.interceptors().isEmpty()
+                        || !waitsLongEnough(idempotent.options()))) {
+            throw new IllegalArgumentException(
+                    "maxPendingSuccesses needs a shared group, a consumer that is not orderly"
+                            + " and has no interceptors, and a waiting time of at least 1 s; otherwise leave it at 0");
+        }
+    }
+
+    private static boolean waitsLongEnough(IdempotentOptions options) {
+        return options.waiting().compareTo(MAX_HOLD.multipliedBy(2)) >= 0;
     }
 
     /**

@@ -50,6 +50,10 @@ final class IdempotentListener implements MessageListener {
         this.listener = listener;
     }
 
+    IdempotentOptions options() {
+        return options;
+    }
+
     ClaimPipeline newPipeline() {
         return pipelines.apply(this);
     }

@@ -29,6 +29,7 @@ import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.client.admin.ClusterAdmin;
 import io.raftmq.client.claim.ClaimCalls;
+import io.raftmq.client.claim.ClaimPipeline;
 import io.raftmq.client.claim.LeaderClaims;
 import io.raftmq.client.consumer.ConsumerParts;
 import io.raftmq.client.consumer.FetchingPullConsumer;
@@ -169,6 +170,7 @@ final class NettyClient implements RaftMqClient {
     @Override
     public PushConsumer pushConsumer(PushConsumerOptions consumerOptions, MessageListener listener) {
         Objects.requireNonNull(listener, "listener must not be null");
+        ClaimPipeline.checkSupported(listener, consumerOptions);
         Listening one = Listening.toEach(new Interceptors(consumerOptions.interceptors()).around(listener));
         return pushConsumer(consumerOptions, one);
     }

@@ -221,7 +221,13 @@ class ClaimPipelineTest {
 
     @Test
     void claimsAreNotPipelinedIfDeliveriesDoNotWait() {
-        awaitAcks(consume(20, options(), BY_KEY.withWaiting(Duration.ZERO), message -> ConsumeResult.SUCCESS), 20);
+        awaitAcks(
+                consume(
+                        20,
+                        options(),
+                        IdempotentOptions.byKey("g").withWaiting(Duration.ZERO),
+                        message -> ConsumeResult.SUCCESS),
+                20);
         assertThat(cluster.count(ApiKey.CLAIM_BATCH)).isZero();
     }
 }

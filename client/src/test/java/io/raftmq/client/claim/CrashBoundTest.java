@@ -10,6 +10,7 @@ import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.PushConsumer;
 import io.raftmq.client.PushConsumerOptions;
+import io.raftmq.client.PushMode;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.fake.FakeCluster;
@@ -18,6 +19,7 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.KeyedPartition;
 import io.raftmq.client.wire.proto.ClaimAction;
 import io.raftmq.client.wire.proto.ClaimBatchRequest;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +65,22 @@ class CrashBoundTest {
                 .isEqualTo(THREADS + 3);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> BY_KEY.withMaxPendingSuccesses(-1))
+                .withMessageContaining("maxPendingSuccesses");
+    }
+
+    @Test
+    void aConsumerThatCannotPipelineRefusesTheOption() {
+        IdempotentOptions pipelined = BY_KEY.withMaxPendingSuccesses(3);
+        assertRefused(PushConsumerOptions.builder("g").orderly(true), pipelined);
+        assertRefused(PushConsumerOptions.builder("g").mode(PushMode.QUEUE_BOUND), pipelined);
+        assertRefused(PushConsumerOptions.builder("g"), pipelined.withWaiting(Duration.ZERO));
+    }
+
+    private void assertRefused(PushConsumerOptions.Builder consumer, IdempotentOptions claims) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> client.pushConsumer(
+                        consumer.subscribe("t").build(),
+                        client.claims().idempotent(claims, message -> ConsumeResult.SUCCESS)))
                 .withMessageContaining("maxPendingSuccesses");
     }
 
