@@ -304,13 +304,21 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         replicas.findImported().forEach(due::mark);
         MetadataImage now = image.get();
         due.round(now, epoch.getAsLong(), nanos(), ids -> {
-            replicas.startMissing(now, ids, () -> List.copyOf(changed).forEach(this::attendChanged));
+            replicas.startMissing(now, ids, this::attendBetweenStarts);
             eraser.eraseDeparted(ids);
             ifCurrent(() -> duties.attend(image.get(), ids));
             ids.stream()
                     .filter(id -> replicas.isUnsettled(id) || duties.needsAttention(image.get(), id))
                     .forEach(due::mark);
         });
+    }
+
+    /** Each report lets other nodes transfer more leaders here, which would delay a node that is still starting its replicas. */
+    private void attendBetweenStarts() {
+        if (hasStarted() || nanos() - lookedNanos >= TransferRound.LONGEST.toNanos()) {
+            List.copyOf(changed).forEach(this::attendChanged);
+            lookedNanos = nanos();
+        }
     }
 
     private void balance() {
