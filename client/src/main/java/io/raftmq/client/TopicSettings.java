@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param permission requires feature level 4. Null in the description of a topic that is readable and writable
  * @param dedupeRetries whether the retries of RocketMQ's classic producers are stored once; requires feature level 4.
  *     Null in the description of a topic without it
+ * @param localRetention turns tiered storage on: older messages are kept only in the object store. Negative for no time
+ *     limit; zero turns it off. Requires feature level 4. Null in the description of a topic that is not tiered
+ * @param localRetentionBytes the same by size, per partition; -1 for no size limit
  */
 public record TopicSettings(
         @Nullable Integer replicationFactor,
@@ -30,7 +33,9 @@ public record TopicSettings(
         @Nullable Duration dedupeWindow,
         @Nullable DiskFullPolicy diskFullPolicy,
         @Nullable TopicPermission permission,
-        @Nullable Boolean dedupeRetries) {
+        @Nullable Boolean dedupeRetries,
+        @Nullable Duration localRetention,
+        @Nullable Long localRetentionBytes) {
 
     private static final TopicSettings DEFAULTS = new TopicSettings(null, null, null, null, null, null);
 
@@ -42,7 +47,18 @@ public record TopicSettings(
             @Nullable FlushMode flush,
             @Nullable Integer maxMessageBytes,
             @Nullable Duration dedupeWindow) {
-        this(replicationFactor, retention, retentionBytes, flush, maxMessageBytes, dedupeWindow, null, null, null);
+        this(
+                replicationFactor,
+                retention,
+                retentionBytes,
+                flush,
+                maxMessageBytes,
+                dedupeWindow,
+                null,
+                null,
+                null,
+                null,
+                null);
     }
 
     /** Returns settings in which every component is null. */
@@ -60,7 +76,9 @@ public record TopicSettings(
                 dedupeWindow,
                 diskFullPolicy,
                 permission,
-                dedupeRetries);
+                dedupeRetries,
+                localRetention,
+                localRetentionBytes);
     }
 
     public TopicSettings withRetention(Duration value) {
@@ -73,7 +91,9 @@ public record TopicSettings(
                 dedupeWindow,
                 diskFullPolicy,
                 permission,
-                dedupeRetries);
+                dedupeRetries,
+                localRetention,
+                localRetentionBytes);
     }
 
     public TopicSettings withRetentionBytes(long value) {
@@ -86,7 +106,9 @@ public record TopicSettings(
                 dedupeWindow,
                 diskFullPolicy,
                 permission,
-                dedupeRetries);
+                dedupeRetries,
+                localRetention,
+                localRetentionBytes);
     }
 
     public TopicSettings withFlush(FlushMode value) {
@@ -99,7 +121,9 @@ public record TopicSettings(
                 dedupeWindow,
                 diskFullPolicy,
                 permission,
-                dedupeRetries);
+                dedupeRetries,
+                localRetention,
+                localRetentionBytes);
     }
 
     public TopicSettings withMaxMessageBytes(int value) {
@@ -112,7 +136,9 @@ public record TopicSettings(
                 dedupeWindow,
                 diskFullPolicy,
                 permission,
-                dedupeRetries);
+                dedupeRetries,
+                localRetention,
+                localRetentionBytes);
     }
 
     public TopicSettings withDedupeWindow(Duration value) {
@@ -125,7 +151,9 @@ public record TopicSettings(
                 value,
                 diskFullPolicy,
                 permission,
-                dedupeRetries);
+                dedupeRetries,
+                localRetention,
+                localRetentionBytes);
     }
 
     public TopicSettings withDiskFullPolicy(DiskFullPolicy value) {
@@ -138,7 +166,9 @@ public record TopicSettings(
                 dedupeWindow,
                 value,
                 permission,
-                dedupeRetries);
+                dedupeRetries,
+                localRetention,
+                localRetentionBytes);
     }
 
     public TopicSettings withPermission(TopicPermission value) {
@@ -151,7 +181,9 @@ public record TopicSettings(
                 dedupeWindow,
                 diskFullPolicy,
                 value,
-                dedupeRetries);
+                dedupeRetries,
+                localRetention,
+                localRetentionBytes);
     }
 
     public TopicSettings withDedupeRetries(boolean value) {
@@ -164,6 +196,36 @@ public record TopicSettings(
                 dedupeWindow,
                 diskFullPolicy,
                 permission,
-                value);
+                value,
+                localRetention,
+                localRetentionBytes);
+    }
+
+    public TopicSettings withLocalRetention(Duration value) {
+        return withLocal(value, localRetentionBytes);
+    }
+
+    public TopicSettings withLocalRetentionBytes(long value) {
+        return withLocal(localRetention, value);
+    }
+
+    /** Stops uploads to the object store. Archived messages stay readable until their retention ends. */
+    public TopicSettings withoutLocalRetention() {
+        return withLocal(Duration.ZERO, null);
+    }
+
+    private TopicSettings withLocal(@Nullable Duration time, @Nullable Long bytes) {
+        return new TopicSettings(
+                replicationFactor,
+                retention,
+                retentionBytes,
+                flush,
+                maxMessageBytes,
+                dedupeWindow,
+                diskFullPolicy,
+                permission,
+                dedupeRetries,
+                time,
+                bytes);
     }
 }

@@ -101,6 +101,7 @@ public final class DrainedTopics implements AutoCloseable {
                         .isPresent()
                 && image.topic(topic.uid())
                         .filter(now -> now.partitions() == 1
+                                && !now.config().localRetention().isOn()
                                 && now.config().attributes().equals(TopicAttributes.NONE)
                                 && now.config().diskFullPolicy() == DiskFullPolicy.DISK_FULL_DEFAULT
                                 && (SystemTopic.RETRY.matches(now.name())

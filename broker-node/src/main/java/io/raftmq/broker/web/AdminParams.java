@@ -40,7 +40,9 @@ public record AdminParams(Params params, UnaryOperator<String> naming) {
                 value("dedupeWindow", Durations::parseLifetime),
                 choice("diskFullPolicy", DiskFullPolicy.class),
                 choice("permission", TopicPermission.class),
-                value("dedupeRetries", given -> params.flag(naming.apply("dedupeRetries"))));
+                value("dedupeRetries", given -> params.flag(naming.apply("dedupeRetries"))),
+                value("localRetention", Syntax::localRetention),
+                value("localRetentionBytes", Syntax::retentionBytes));
     }
 
     public GroupSettings groupSettings() {

@@ -56,7 +56,9 @@ final class Descriptions {
                     default -> null;
                 },
                 permission(settings),
-                settings.getDedupeRetries() ? true : null);
+                settings.getDedupeRetries() ? true : null,
+                settings.hasLocalRetentionMs() ? Duration.ofMillis(settings.getLocalRetentionMs()) : null,
+                settings.hasLocalRetentionBytes() ? settings.getLocalRetentionBytes() : null);
     }
 
     private static @Nullable TopicPermission permission(io.raftmq.client.wire.proto.TopicSettings settings) {
@@ -98,6 +100,12 @@ final class Descriptions {
             wire.setWriteDisabled(lacks(settings.permission(), TopicPermission.WRITE_ONLY))
                     .setReadDisabled(lacks(settings.permission(), TopicPermission.READ_ONLY));
         }
+        if (settings.localRetention() != null) {
+            wire.setLocalRetentionMs(localMillis(settings.localRetention()));
+        }
+        if (settings.localRetentionBytes() != null) {
+            wire.setLocalRetentionBytes(settings.localRetentionBytes());
+        }
         return wire.setDedupeRetries(Boolean.TRUE.equals(settings.dedupeRetries()))
                 .build();
     }
@@ -129,7 +137,18 @@ final class Descriptions {
         if (settings.dedupeRetries() != null) {
             change.setDedupeRetries(settings.dedupeRetries());
         }
+        if (settings.localRetention() != null) {
+            change.setLocalRetentionMs(localMillis(settings.localRetention()));
+        }
+        if (settings.localRetentionBytes() != null) {
+            change.setLocalRetentionBytes(settings.localRetentionBytes());
+        }
         return change.build();
+    }
+
+    /** Rounds up, since 0 means off. */
+    private static long localMillis(Duration time) {
+        return time.isNegative() ? -1 : time.plusNanos(999_999).toMillis();
     }
 
     private static long millis(Duration retention) {

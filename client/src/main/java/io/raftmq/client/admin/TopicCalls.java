@@ -143,6 +143,11 @@ final class TopicCalls {
         if (settings.diskFullPolicy() != null && settings.diskFullPolicy() != DiskFullPolicy.DEFAULT) {
             requireUpgraded("a topic's disk-full policy", List.of(topic));
         }
+        if (settings.localRetentionBytes() != null
+                || (settings.localRetention() != null
+                        && !settings.localRetention().isZero())) {
+            requireUpgraded("tiered storage", List.of(topic));
+        }
         if (Boolean.TRUE.equals(settings.dedupeRetries())) {
             requireUpgraded("storing retries once", List.of(topic));
         }

@@ -40,6 +40,7 @@ import picocli.CommandLine.Parameters;
             "  raftmq topic create orders --partitions 8 --replicas 3 --retention 7d",
             "  raftmq topic alter orders --partitions 16",
             "  raftmq topic alter orders --permission READ_ONLY",
+            "  raftmq topic alter orders --retention 90d --local-retention 6h",
             "  raftmq topic trim orders --before 2026-01-31T12:00:00Z --dry-run",
             "  raftmq topic describe orders --json"
         })
@@ -250,7 +251,9 @@ final class TopicCommand {
                         given.dedupeWindow,
                         given.diskFullPolicy,
                         given.permission,
-                        given.dedupeRetries);
+                        given.dedupeRetries,
+                        given.localRetention,
+                        given.localRetentionBytes);
     }
 
     /** What can be set when a topic is created and later. */
@@ -268,6 +271,22 @@ final class TopicCommand {
                 converter = Units.RetentionSizeConverter.class,
                 description = "Maximum size retained per partition, or 'none' for no limit")
         private @Nullable Long retentionBytes;
+
+        @Option(
+                names = "--local-retention",
+                paramLabel = "DURATION|off",
+                converter = Units.LocalRetentionConverter.class,
+                description =
+                        "Turns tiered storage on: older messages are kept only in the object store. 'off' stops uploads; 'none' leaves only the size limit")
+        private @Nullable Duration localRetention;
+
+        @Option(
+                names = "--local-retention-bytes",
+                paramLabel = "SIZE",
+                converter = Units.RetentionSizeConverter.class,
+                description =
+                        "Turns tiered storage on: the size kept on local disks per partition, or 'none' for no size limit")
+        private @Nullable Long localRetentionBytes;
 
         @Option(
                 names = "--flush",

@@ -83,6 +83,18 @@ public final class Syntax {
         return bytes;
     }
 
+    /** Zero for {@code off}. A typed zero is refused, since it could also mean that nothing stays local. */
+    public static Duration localRetention(String text) {
+        if (text.strip().equalsIgnoreCase("off")) {
+            return Duration.ZERO;
+        }
+        Duration time = Durations.parseLifetime(text);
+        if (time.isZero()) {
+            throw new ValueException(text, "is ambiguous; write off to stop uploads, or a time such as 10m");
+        }
+        return time;
+    }
+
     /** A size beyond an int is left for the broker to refuse, which names its limit. */
     public static int maxMessageBytes(String text) {
         return (int) Math.min(Integer.MAX_VALUE, Sizes.parse(text));

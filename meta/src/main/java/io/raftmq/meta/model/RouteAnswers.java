@@ -108,8 +108,12 @@ public final class RouteAnswers {
 
     /** A topic's settings. */
     public static TopicSettings settings(TopicConfig config) {
-        return TopicSettings.newBuilder()
-                .setReplicationFactor(config.replicationFactor())
+        TopicSettings.Builder settings = TopicSettings.newBuilder();
+        if (config.localRetention().isOn()) {
+            settings.setLocalRetentionMs(config.localRetention().ms())
+                    .setLocalRetentionBytes(config.localRetention().bytes());
+        }
+        return settings.setReplicationFactor(config.replicationFactor())
                 .setRetentionMs(config.retentionMs())
                 .setRetentionBytes(config.retentionBytes())
                 .setFlush(config.flush())

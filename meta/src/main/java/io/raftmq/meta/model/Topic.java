@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param firstPartitions how many partitions it was created with: what must find its partition again when the topic has
  *     grown is spread over these
  * @param restoring whether its replicas are being written from a backup; they do not start meanwhile
+ * @param wasTiered whether it has or ever had a local retention, so that the object store may hold its messages
  */
 public record Topic(
         long uid,
@@ -27,9 +28,14 @@ public record Topic(
         ByteString creation,
         int firstPartitions,
         boolean restoring,
-        List<PartitionRestore> partitionRestores) {
+        List<PartitionRestore> partitionRestores,
+        boolean wasTiered) {
+    public Topic {
+        wasTiered |= config.localRetention().isOn();
+    }
+
     public Topic(long uid, String name, int partitions, TopicConfig config, ByteString creation, int firstPartitions) {
-        this(uid, name, partitions, config, creation, firstPartitions, false, List.of());
+        this(uid, name, partitions, config, creation, firstPartitions, false, List.of(), false);
     }
 
     /** Whether a restore keeps this partition's replicas from starting. */
@@ -56,11 +62,17 @@ public record Topic(
         if (!ended) {
             all.add(restore);
         }
-        return new Topic(uid, name, partitions, config, creation, firstPartitions, restoring, List.copyOf(all));
+        return new Topic(
+                uid, name, partitions, config, creation, firstPartitions, restoring, List.copyOf(all), wasTiered);
     }
 
     public Topic restored() {
-        return new Topic(uid, name, partitions, config, creation, firstPartitions);
+        return new Topic(uid, name, partitions, config, creation, firstPartitions, false, List.of(), wasTiered);
+    }
+
+    /** For a topic that gets an archive without a local retention. */
+    public Topic asTiered() {
+        return new Topic(uid, name, partitions, config, creation, firstPartitions, restoring, partitionRestores, true);
     }
 
     /** The Raft group of one of its partitions. */
@@ -69,11 +81,12 @@ public record Topic(
     }
 
     public Topic withPartitions(int value) {
-        return new Topic(uid, name, value, config, creation, firstPartitions, restoring, partitionRestores);
+        return new Topic(uid, name, value, config, creation, firstPartitions, restoring, partitionRestores, wasTiered);
     }
 
     public Topic withConfig(TopicConfig value) {
-        return new Topic(uid, name, partitions, value, creation, firstPartitions, restoring, partitionRestores);
+        return new Topic(
+                uid, name, partitions, value, creation, firstPartitions, restoring, partitionRestores, wasTiered);
     }
 
     /** Whether this is a classic group's retry or dead-letter topic. */

@@ -22,7 +22,8 @@ public record TopicConfig(
         int maxMessageBytes,
         long dedupeWindowMs,
         DiskFullPolicy diskFullPolicy,
-        TopicAttributes attributes) {
+        TopicAttributes attributes,
+        LocalRetention localRetention) {
     public static final int MAX_REPLICATION = 7;
     public static final long DEFAULT_RETENTION_MS = 3L * 24 * 60 * 60 * 1000;
     public static final long DEFAULT_DEDUPE_WINDOW_MS = 4L * 60 * 60 * 1000;
@@ -46,12 +47,34 @@ public record TopicConfig(
                 maxMessageBytes,
                 dedupeWindowMs,
                 DiskFullPolicy.DISK_FULL_DEFAULT,
-                TopicAttributes.NONE);
+                TopicAttributes.NONE,
+                LocalRetention.OFF);
     }
 
     public TopicConfig withRetention(long ms, long bytes) {
         return new TopicConfig(
-                replicationFactor, ms, bytes, flush, maxMessageBytes, dedupeWindowMs, diskFullPolicy, attributes);
+                replicationFactor,
+                ms,
+                bytes,
+                flush,
+                maxMessageBytes,
+                dedupeWindowMs,
+                diskFullPolicy,
+                attributes,
+                localRetention);
+    }
+
+    public TopicConfig withLocalRetention(LocalRetention value) {
+        return new TopicConfig(
+                replicationFactor,
+                retentionMs,
+                retentionBytes,
+                flush,
+                maxMessageBytes,
+                dedupeWindowMs,
+                diskFullPolicy,
+                attributes,
+                value);
     }
 
     public TopicConfig withMaxMessageBytes(int value) {
@@ -63,7 +86,8 @@ public record TopicConfig(
                 value,
                 dedupeWindowMs,
                 diskFullPolicy,
-                attributes);
+                attributes,
+                localRetention);
     }
 
     /** Whether messages that every group has consumed may be deleted before their retention ends. */

@@ -115,6 +115,9 @@ public final class FeatureLevel {
      */
     public static final int ATTRIBUTES = 4;
 
+    /** From here on a topic can keep its history in an object store: tiered storage. */
+    public static final int TIER = 4;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 4;
 

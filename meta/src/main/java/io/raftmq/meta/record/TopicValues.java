@@ -2,6 +2,7 @@ package io.raftmq.meta.record;
 
 import io.raftmq.client.wire.proto.DiskFullPolicy;
 import io.raftmq.client.wire.proto.FlushMode;
+import io.raftmq.meta.model.LocalRetention;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.PartitionRestore;
 import io.raftmq.meta.model.Replica;
@@ -34,6 +35,8 @@ public final class TopicValues {
                 .setMessageType(config.attributes().messageType())
                 .setOrdered(config.attributes().ordered())
                 .setDedupeRetries(config.attributes().dedupeRetries())
+                .setLocalRetentionMs(config.localRetention().ms())
+                .setLocalRetentionBytes(config.localRetention().bytes())
                 .build();
     }
 
@@ -61,7 +64,8 @@ public final class TopicValues {
                         value.getWriteQueues(),
                         value.getMessageType(),
                         value.getOrdered(),
-                        value.getDedupeRetries()));
+                        value.getDedupeRetries()),
+                new LocalRetention(value.getLocalRetentionMs(), value.getLocalRetentionBytes()));
     }
 
     public static TopicValue of(Topic topic) {
@@ -73,6 +77,7 @@ public final class TopicValues {
                 .setCreation(topic.creation())
                 .setFirstPartitions(topic.firstPartitions())
                 .setRestoring(topic.restoring())
+                .setWasTiered(topic.wasTiered())
                 .addAllPartitionRestores(
                         topic.partitionRestores().stream().map(TopicValues::of).toList())
                 .build();
@@ -87,7 +92,8 @@ public final class TopicValues {
                 value.getCreation(),
                 value.getFirstPartitions(),
                 value.getRestoring(),
-                value.getPartitionRestoresList().stream().map(TopicValues::from).toList());
+                value.getPartitionRestoresList().stream().map(TopicValues::from).toList(),
+                value.getWasTiered());
     }
 
     public static PartitionRestoreValue of(PartitionRestore restore) {

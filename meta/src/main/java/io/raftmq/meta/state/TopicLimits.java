@@ -40,7 +40,8 @@ final class TopicLimits {
                                 asked.getWriteQueues(),
                                 asked.getMessageType(),
                                 asked.getOrdered(),
-                                asked.getDedupeRetries())),
+                                asked.getDedupeRetries()),
+                        LocalRetentionRules.of(asked)),
                 image);
     }
 
@@ -55,7 +56,8 @@ final class TopicLimits {
                         change.hasMaxMessageBytes() ? change.getMaxMessageBytes() : now.maxMessageBytes(),
                         change.hasDedupeWindowMs() ? change.getDedupeWindowMs() : now.dedupeWindowMs(),
                         change.hasDiskFullPolicy() ? change.getDiskFullPolicy() : now.diskFullPolicy(),
-                        changed(now.attributes(), change)),
+                        changed(now.attributes(), change),
+                        LocalRetentionRules.changed(now.localRetention(), change)),
                 image);
     }
 
@@ -97,6 +99,9 @@ final class TopicLimits {
                 "disk_full_policy must be DEFAULT, DELETE or REFUSE");
         if (config.diskFullPolicy() != DiskFullPolicy.DISK_FULL_DEFAULT) {
             Bounds.level("a topic's disk-full policy", FeatureLevel.DISK_FULL_POLICY, image);
+        }
+        if (config.localRetention().isOn()) {
+            Bounds.level("tiered storage", FeatureLevel.TIER, image);
         }
         Bounds.check(
                 config.retentionMs() == TopicConfig.UNLIMITED || config.retentionMs() >= SHORTEST_RETENTION_MS,

@@ -3,6 +3,7 @@ package io.raftmq.broker.monitor.stats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.client.wire.proto.FlushMode;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.GroupStanding;
 import io.raftmq.client.wire.proto.LedPartition;
@@ -15,6 +16,7 @@ import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.PersistentMap;
 import io.raftmq.meta.model.Topic;
+import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
 import java.util.ArrayList;
@@ -221,7 +223,15 @@ class SnapshotTest {
     }
 
     private void topic(long uid, String name, int count) {
-        topics = topics.with(uid, new Topic(uid, name, count, null, ByteString.EMPTY, count));
+        topics = topics.with(
+                uid,
+                new Topic(
+                        uid,
+                        name,
+                        count,
+                        new TopicConfig(1, -1, -1, FlushMode.SYNC, 1 << 20, 1_000),
+                        ByteString.EMPTY,
+                        count));
         for (int i = 0; i < count; i++) {
             partitions = partitions.with(new GroupId(uid, i), Partition.placed(new GroupId(uid, i), List.of()));
         }

@@ -45,6 +45,14 @@ public final class Units {
         }
     }
 
+    /** See {@link Syntax#localRetention}. */
+    public static final class LocalRetentionConverter implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return parse(text, Syntax::localRetention);
+        }
+    }
+
     /** See {@link Syntax#retentionBytes}. */
     public static final class RetentionSizeConverter implements ITypeConverter<Long> {
         @Override
