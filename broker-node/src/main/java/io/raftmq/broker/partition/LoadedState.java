@@ -1,4 +1,5 @@
 package io.raftmq.broker.partition;
+import io.raftmq.broker.partition.query.Archive;
 
 import io.raftmq.broker.partition.format.EntryReader;
 import io.raftmq.broker.partition.format.PartitionRecord;
@@ -23,6 +24,7 @@ final class LoadedState {
     final QueueIndex queue;
     final Checkpoints checkpoints;
     final StoredMessages messages;
+final Archive archive;
     final WaitingMessages waiting;
     final GroupStandings groups;
     final DeadLetterQueues deadLetters;
@@ -34,6 +36,7 @@ final class LoadedState {
         queue = StateLoader.read(() -> new QueueIndex(reader, state.head));
         checkpoints = StateLoader.read(() -> Checkpoints.load(reader, state.groups));
         messages = new StoredMessages(state, queue);
+archive = new Archive(reader, state.head, state.heldTables);
         waiting = new WaitingMessages(state);
         groups = new GroupStandings(state);
         deadLetters = new DeadLetterQueues(state, new MessagePlaces(reader, state, queue));

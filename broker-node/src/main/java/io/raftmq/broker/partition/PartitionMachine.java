@@ -1,4 +1,5 @@
 package io.raftmq.broker.partition;
+import io.raftmq.broker.partition.query.Archive;
 
 import io.raftmq.broker.partition.decide.PartitionLeader;
 import io.raftmq.broker.partition.decide.Pipeline;
@@ -198,30 +199,34 @@ public final class PartitionMachine {
     }
 
     /**
-     * The lowest Raft index this partition still refers to: the log may let go of all below it. The one that its queue needs,
+     * The lowest Raft index this partition still refers to, in the log or in the archive. The one that its queue needs,
      * or that of the lowest body.
      */
     public long trimmableRaftIndex() {
-        long[] lowest = {queueRaftIndex()};
-        state().heldTables.bodies(body -> {
-            lowest[0] = Math.min(lowest[0], body.raftIndex());
-            return false;
-        });
-        return lowest[0];
-    }
+        return archive().trimmableRaftIndex(); }
+
+/** Where the local log may be cut. */
+public long localRaftIndex() { return archive().localRaftIndex(); }
+
+public Archive archive() { return loaded().archive; }
 
     /**
      * The lowest Raft index the queue needs for what was stored there: that of the first retained messages; with none, the
      * one after the last entry that took effect.
      */
     public long queueRaftIndex() {
-        PartitionHead head = state().head;
-        return head.firstIndex() > 0 ? head.firstIndex() : head.lastIndex() + 1;
+        return state().head.queueRaftIndex();
     }
 
-    /** What a full disk may take: all but the newest batch, and bodies that lie in front of the queue until they are carried. */
-    public SpareEntries spareEntries() {
-        long queue = queueRaftIndex();
+    /**
+     * What a full disk may take: all but the newest batch, or with an archive only what is archived. Bodies that lie in front of the queue
+     * stay until they are carried.
+     */
+public SpareEntries spareEntries() { long queue = queueRaftIndex();
+if (!archive().isEmpty()) {
+ long local = localRaftIndex();
+ return new SpareEntries(local, Math.max(local, queue), Math.max(queue, archive().archivedTo() + 1));
+}
         QueueEntry newest = messages().floor(endOffset() - 1);
         return new SpareEntries(trimmableRaftIndex(), queue, newest == null ? queue : newest.queuedIndex());
     }

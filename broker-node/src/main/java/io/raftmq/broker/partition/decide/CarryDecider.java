@@ -16,10 +16,8 @@ import org.jspecify.annotations.Nullable;
  * due in a year once more.
  */
 final class CarryDecider {
-    private static final int SCAN = 1_000;
-    private static final int CHUNK_BYTES = 512 << 10;
     /** Under disk pressure each byte written must free at least a fourth of one. */
-    private static final int PRESSED_RATIO = 4;
+    static final int PRESSED_RATIO = 4;
 
     private final Pipeline pipeline;
     private final PartitionState applied;
@@ -42,59 +40,20 @@ final class CarryDecider {
         if (pipeline.refused() != null) {
             return CarryPlan.NOTHING;
         }
-        List<Body> lowest = new ArrayList<>();
-        List<BodyId> dead = new ArrayList<>();
-        Body behindLowest = look(null, neededIndex, lowest, dead);
+        long from = applied.heldTables.lowestBodyFrom(applied.head.archive().local().index());
+        BodyScan lowest = BodyScan.of(applied, from, null, neededIndex, applied.head.logStart());
+        List<BodyId> dead = lowest.dead();
         // What is of no use and was not found yet counts as useful: a yes is right all the same, a no only for now.
         boolean pays = pays(logBytes, pressed);
-        if (behindLowest == null) {
+        if (lowest.next() == null) {
             next = null;
         } else if (dead.isEmpty() && !pays) {
-            next = look(next == null ? behindLowest : next, neededIndex, new ArrayList<>(), dead);
+            BodyScan later = BodyScan.of(applied, from, next == null ? lowest.next() : next, neededIndex, applied.head.logStart());
+            dead = later.dead();
+            next = later.next();
         }
-        @Nullable
         ProposedEntry dropped = dead.isEmpty() ? null : pipeline.append(new DropBodies(dead), pipeline.time(nowMs));
-        return new CarryPlan(pays ? chunk(lowest) : List.of(), dropped, next != null);
-    }
-
-    /** Looks at some bodies, from one on or the lowest; answers the one behind them, null if there is none. */
-    private @Nullable Body look(@Nullable Body from, long neededIndex, List<Body> needed, List<BodyId> dead) {
-        Body[] behind = new Body[1];
-        int[] seen = new int[1];
-        Predicate<Body> looker = body -> {
-            if (body.raftIndex() >= neededIndex) {
-                return false;
-            }
-            if (seen[0]++ == SCAN) {
-                behind[0] = body;
-                return false;
-            }
-            if (body.isNeeded(applied.head.logStart())) {
-                needed.add(body);
-            } else {
-                dead.add(body.id());
-            }
-            return true;
-        };
-        if (from == null) {
-            applied.heldTables.bodies(looker);
-        } else {
-            applied.heldTables.bodies(from, looker);
-        }
-        return behind[0];
-    }
-
-    /** As many of them as are carried at once; one at least. */
-    private static List<Body> chunk(List<Body> bodies) {
-        List<Body> chunk = new ArrayList<>();
-        long bytes = 0;
-        for (Body body : bodies) {
-            if (chunk.isEmpty() || bytes + body.length() <= CHUNK_BYTES) {
-                chunk.add(body);
-                bytes += body.length();
-            }
-        }
-        return chunk;
+        return new CarryPlan(pays ? lowest.firstNeeded() : List.of(), dropped, next != null);
     }
 
     private boolean pays(long logBytes, boolean pressed) {

@@ -215,7 +215,9 @@ public final class Pipeline {
         return level() >= FeatureLevel.KEY_GENERATIONS;
     }
 
-    /** Adds up to three records to one entry. */
+    boolean mayArchive() { return level() >= FeatureLevel.TIER; }
+
+/** Adds up to three records to one entry. */
     ProposedEntry appendTogether(List<PartitionRecord> records, long timeMs) {
         ProposedEntry entry = entryFor(0, timeMs);
         if (!view.head.keepsLedgers() && keepsLedgers()) {

@@ -112,8 +112,8 @@ final class TrimDecider {
         return maxBytes < 0 ? 0 : queue.firstWhere(batch -> stored - batch.bytesBefore() <= maxBytes);
     }
 
-    private long byPressure(long belowIndex) {
-        return belowIndex == 0 ? 0 : queue.firstWhere(batch -> batch.queuedIndex() >= belowIndex);
+    /** A trim would delete the whole archive before it freed a local byte. */
+private long byPressure(long belowIndex) { return belowIndex == 0 || pipeline.view().head.archive().liveCount() > 0 ? 0 : queue.firstWhere(batch -> batch.queuedIndex() >= belowIndex);
     }
 
     private long newestBatch() {

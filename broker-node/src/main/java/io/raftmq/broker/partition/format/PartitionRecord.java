@@ -42,7 +42,7 @@ public sealed interface PartitionRecord
                 TakeoverRecord,
                 StoryRecord,
                 SpillRecord,
-                RestoreRecord,
+                RestoreRecord, TierRecord,
                 HeldRecord,
                 LaneRecord,
                 LedgerRecord,

@@ -73,6 +73,10 @@ public final class RecordType {
     static final int SPILL_TAILS = 55;
     static final int RELEASE_DISCARDED = 91;
 
+static final int ARCHIVED = 100;
+static final int KEEP_LOCAL_FROM = 101;
+static final int DROP_CHUNKS = 102;
+
     private RecordType() {}
 
     /** The feature level from which a record of this type may be written. */
@@ -123,7 +127,8 @@ public final class RecordType {
             case ROTATE_KEYS, FREE_KEYS, COMPLETE_CLAIM -> FeatureLevel.KEY_GENERATIONS;
             case PUT_RETRY_KEYS -> FeatureLevel.RETRY_KEYS;
             case EVICT_GROUP, SEAL -> FeatureLevel.DORMANT_GROUPS;
-            case CUT_BATCH -> FeatureLevel.TOPIC_TRIM;
+            case ARCHIVED, KEEP_LOCAL_FROM, DROP_CHUNKS -> FeatureLevel.TIER;
+case CUT_BATCH -> FeatureLevel.TOPIC_TRIM;
             case OWN_HELD -> FeatureLevel.OWNERS;
             case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;
             case SPILL -> FeatureLevel.SPILLED_RETRIES;

@@ -30,6 +30,7 @@ import java.nio.ByteBuffer;
  * 48, 49                             the same as 40, with many hashes in a row ({@link io.raftmq.broker.partition.state.PackedKeys})
  * 50 to 57                           spilled retries and tails ({@link SpillLayout})
  * 58 group(4)                        a group's ledger ({@link LedgerLayout})
+ * 60 firstIndex(8)                   a chunk in the object store ({@link TierLayout})
  * 70 to 72                           dormant groups ({@link DormantLayout})
  * </pre>
  */

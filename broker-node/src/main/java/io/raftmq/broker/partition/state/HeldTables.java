@@ -1,4 +1,5 @@
 package io.raftmq.broker.partition.state;
+import io.raftmq.store.StateReader;
 
 import io.raftmq.broker.partition.format.HeldKeys;
 import io.raftmq.broker.partition.format.HeldValues;
@@ -29,10 +30,19 @@ public final class HeldTables implements HeldStore, DueIndex {
     /** No body lies below this Raft index. Bodies go from below, and what was deleted would be gone over each time. */
     private long lowestBody;
 
+    // The same for the local log: no body lies from localFrom to before lowestLocal.
+    private long localFrom;
+    private long lowestLocal;
+
     HeldTables(StateOverlay state) {
         this.state = state;
         dueRows = new TombstoneCover(state, HeldKeys.due(0, 0), HeldKeys.dueEnd());
         bodyRows = new TombstoneCover(state, HeldKeys.body(0, 0), HeldKeys.bodyEnd());
+    }
+
+    /** For reading a state that is not loaded. */
+    public static HeldTables of(StateReader state) {
+        return new HeldTables(new StateOverlay(state));
     }
 
     /** Replay calls it at the end of each entry. */
@@ -159,6 +169,9 @@ public final class HeldTables implements HeldStore, DueIndex {
         }
         bodyRows.put(HeldKeys.body(body.raftIndex(), body.position()), HeldValues.body(body));
         lowestBody = Math.min(lowestBody, body.raftIndex());
+        if (body.raftIndex() >= localFrom) {
+            lowestLocal = Math.min(lowestLocal, body.raftIndex());
+        }
     }
 
     @Override
@@ -169,6 +182,30 @@ public final class HeldTables implements HeldStore, DueIndex {
         bodyRows.delete(HeldKeys.body(body.raftIndex(), body.position()));
         if (body.isMoved()) {
             state.delete(HeldKeys.moved(body.id().raftIndex(), body.id().position()));
+        }
+    }
+
+    /** The lowest Raft index with a body from {@code index} on, or Long.MAX_VALUE. Cheapest for 0 and for an index that only rises. */
+    public long lowestBodyFrom(long index) {
+        if (index == 0) {
+            bodies(body -> false);
+            return lowestBody;
+        }
+        long[] lowest = {NO_BODY};
+        bodies(index < localFrom ? index : Math.max(index, lowestLocal), NO_BODY, body -> {
+            lowest[0] = body.raftIndex();
+            return false;
+        });
+        localFrom = index;
+        lowestLocal = lowest[0];
+        return lowestLocal;
+    }
+
+    /** Visits the bodies from Raft index {@code from} to before {@code end}, until {@code taker} returns false. */
+    public void bodies(long from, long end, Predicate<Body> taker) {
+        if (from < end) {
+            state.scan(HeldKeys.body(from, 0), HeldKeys.body(end, 0),
+                (key, value) -> taker.test(HeldValues.body(HeldKeys.firstOf(key), HeldKeys.positionOf(key), value)));
         }
     }
 

@@ -1,4 +1,8 @@
 package io.raftmq.broker.partition.state;
+import io.raftmq.broker.partition.format.StateKeys;
+import io.raftmq.broker.partition.model.tier.ArchiveTotals;
+import io.raftmq.broker.partition.format.TierLayout;
+import io.raftmq.store.StateReader;
 
 import io.raftmq.broker.partition.format.ByteSink;
 import io.raftmq.broker.partition.format.ByteSource;
@@ -16,6 +20,7 @@ public final class PartitionHead {
     private static final int HAS_PAUSES = 2;
     private static final int KEEPS_LEDGERS = 4;
     private static final int SEALED = 8;
+    private static final int HAS_ARCHIVE = 16;
 
     private long endOffset;
     private long logStart;
@@ -34,6 +39,7 @@ public final class PartitionHead {
     private boolean keepsLedgers;
     private boolean sealed;
     private Pauses pauses = Pauses.NONE;
+    private ArchiveTotals archive = ArchiveTotals.NONE;
     private final HeldTotals held;
 
     /** The state of a partition in which nothing has happened. */
@@ -61,14 +67,18 @@ public final class PartitionHead {
         firstIndex = from.varint();
         held = new HeldTotals(from.varint(), from.varint(), from.varint(), from.varint(), from.varint());
         events = from.varint();
-        int flags = from.left() > 0 ? from.varint(1, PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS | SEALED) : 0;
+        int flags = from.left() > 0 ? from.varint(1, PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS | SEALED | HAS_ARCHIVE) : 0;
         sealed = (flags & SEALED) != 0;
         keepsLedgers = (flags & KEEPS_LEDGERS) != 0;
         packsKeys = (flags & PACKS_KEYS) != 0;
-        if ((flags & HAS_PAUSES) != 0) {
-            pauses = RestoreCodec.readPauses(from);
-        }
-        from.end();
+        if ((flags & HAS_ARCHIVE) != 0) { archive = TierLayout.totals(from); }
+if ((flags & HAS_PAUSES) != 0) { pauses = RestoreCodec.readPauses(from); }
+from.end();
+    }
+
+    public static PartitionHead read(StateReader state) {
+        byte[] stored = state.get(StateKeys.head());
+        return stored == null ? new PartitionHead() : decode(stored);
     }
 
     public static PartitionHead decode(byte[] value) {
@@ -96,12 +106,12 @@ public final class PartitionHead {
                 .varint(held.bodyBytes())
                 .varint(held.movedBelow())
                 .varint(events);
-        int flags = (packsKeys ? PACKS_KEYS : 0) | (keepsLedgers ? KEEPS_LEDGERS : 0) | (sealed ? SEALED : 0);
-        if (!pauses.periods().isEmpty()) {
-            return RestoreCodec.write(pauses, to.varint(HAS_PAUSES | flags)).toArray();
-        }
+        int flags = (packsKeys ? PACKS_KEYS : 0) | (keepsLedgers ? KEEPS_LEDGERS : 0) | (sealed ? SEALED : 0) | (pauses.periods().isEmpty() ? 0 : HAS_PAUSES) | (archive.archivedTo() > 0 ? HAS_ARCHIVE : 0);
         // Absent until set: below feature level 3 the bytes must equal those of older nodes.
-        return (flags != 0 ? to.varint(flags) : to).toArray();
+        if (flags != 0) { to.varint(flags); }
+if ((flags & HAS_ARCHIVE) != 0) { TierLayout.write(archive, to); }
+if ((flags & HAS_PAUSES) != 0) { RestoreCodec.write(pauses, to); }
+return to.toArray();
     }
 
     PartitionHead copy() {
@@ -157,6 +167,13 @@ public final class PartitionHead {
     public long firstIndex() {
         return firstIndex;
     }
+
+    /** As {@link #firstIndex}, but the index after {@link #lastIndex} if no message is retained. */
+    public long queueRaftIndex() { return firstIndex > 0 ? firstIndex : lastIndex + 1; }
+
+    public ArchiveTotals archive() { return archive; }
+
+    void archive(ArchiveTotals value) { archive = value; }
 
     /** Events of messages' stories told so far. */
     public long events() {

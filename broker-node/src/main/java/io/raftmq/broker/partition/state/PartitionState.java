@@ -1,4 +1,5 @@
 package io.raftmq.broker.partition.state;
+import io.raftmq.broker.partition.format.TierRecord;
 
 import io.raftmq.broker.partition.format.ClaimRecord;
 import io.raftmq.broker.partition.format.DeadLetterRecord;
@@ -277,7 +278,9 @@ public final class PartitionState {
             forget(new ForgetProducers(producers.idleSince(Long.MAX_VALUE, producers.size())), changes);
         } else if (record instanceof ForgetProducers r) {
             forget(r, changes);
-        } else if (record instanceof RestoreRecord r) {
+        } else if (record instanceof TierRecord r) {
+TierReplay.apply(r, this, at.timeMs());
+} else if (record instanceof RestoreRecord r) {
             RestoreReplay.apply(r, this, at, changes);
         } else if (record instanceof TakeoverRecord r) {
             new TakeoverReplay(this, story).apply(r, at, changes);

@@ -45,8 +45,7 @@ public final class StateLoader {
     }
 
     private PartitionState loaded() {
-        byte[] storedHead = from.get(StateKeys.head());
-        PartitionHead head = storedHead == null ? new PartitionHead() : PartitionHead.decode(storedHead);
+        PartitionHead head = PartitionHead.read(from);
         Members members = new Members();
         Redeliveries redeliveries = new Redeliveries();
         StoryLayout.load(from, members, redeliveries);

@@ -24,11 +24,16 @@ final class CarryForward {
     private final BatchReader reader;
     private final TimerCounters counters;
     private final Consumer<Consumer<LeaderContext>> whileLeading;
+
+    /** Whether the bodies come from the object store. These have a pass of their own, so that an outage does not hold up local ones. */
+    private final boolean archived;
+
     private boolean busy;
     private long harvest;
     private int looksLeft;
 
-    CarryForward(BatchReader reader, TimerCounters counters, Consumer<Consumer<LeaderContext>> whileLeading) {
+    CarryForward(BatchReader reader, TimerCounters counters, Consumer<Consumer<LeaderContext>> whileLeading, boolean archived) {
+this.archived = archived;
         this.reader = reader;
         this.counters = counters;
         this.whileLeading = whileLeading;
@@ -43,7 +48,7 @@ final class CarryForward {
     }
 
     private void step(LeaderContext leader, long neededIndex, boolean pressed) {
-        CarryPlan plan = leader.leader().planCarry(neededIndex, leader.group().logBytes(), pressed, leader.nowMs());
+        CarryPlan plan = archived ? leader.leader().tier().planArchiveCarry(leader.nowMs()) : leader.leader().planCarry(neededIndex, leader.group().logBytes(), pressed, leader.nowMs());
         List<Body> bodies = plan.bodies();
         if (bodies.isEmpty()) {
             if (plan.goOnAfter() != null) {
@@ -51,8 +56,7 @@ final class CarryForward {
                 plan.goOnAfter().whenSettled(outcome -> goOn(leader, outcome, neededIndex, pressed));
             } else if (plan.hasMore() && --looksLeft > 0) {
                 busy = true;
-                whileLeading.accept(now -> goOn(leader, Outcome.APPLIED, neededIndex, pressed));
-            }
+                whileLeading.accept(now -> goOn(leader, Outcome.APPLIED, neededIndex, pressed)); } else if (!archived) { freeLocal(leader); }
             return;
         }
         busy = true;
@@ -63,7 +67,13 @@ final class CarryForward {
                 () -> whileLeading.accept(now -> busy = false));
     }
 
-    private void propose(
+    private void freeLocal(LeaderContext leader) {
+ if (leader.leader().tier().decideCatchUp(leader.nowMs()) instanceof Decision.Await<Boolean> step && step.answer()) {
+   step.entry().whenSettled(outcome -> whileLeading.accept(this::freeLocal));
+ }
+}
+
+private void propose(
             LeaderContext leader, List<Body> bodies, List<ByteBuffer> batches, long neededIndex, boolean pressed) {
         @Nullable ProposedEntry last = null;
         for (int i = 0; i < bodies.size(); i++) {
@@ -79,7 +89,7 @@ final class CarryForward {
             return;
         }
         last.whenSettled(outcome -> {
-            harvest = leader.machine().trimmableRaftIndex();
+            harvest = leader.machine().localRaftIndex();
             goOn(leader, outcome, neededIndex, pressed);
         });
     }

@@ -69,6 +69,7 @@ public final class LeaderContext {
     private final FilteredCounts filtered = new FilteredCounts();
     private final TimerPace timerPace = new TimerPace();
     private final CarryForward carryForward;
+    private final CarryForward archiveCarry;
     private final Inflow inflow;
     private final Consumer<Consumer<LeaderContext>> whileLeading;
     private final long leadsSinceNanos;
@@ -98,7 +99,8 @@ public final class LeaderContext {
         this.counted = services.counters().partition(group.id());
         this.inflow = new Inflow(leadsSinceNanos, machine.endOffset());
         this.carryForward =
-                new CarryForward(services.reader(), services.counters().timers(), whileLeading);
+                new CarryForward(services.reader(), services.counters().timers(), whileLeading, false);
+        this.archiveCarry = new CarryForward(services.reader(), services.counters().timers(), whileLeading, true);
     }
 
     /** The partition's applied state. */
@@ -188,6 +190,7 @@ public final class LeaderContext {
             leader().decideForgetGroups(nowMs());
         }
         carryForward.begin(this, false);
+        archiveCarry.begin(this, false);
         leader().decideForgetDecisions(nowMs());
     }
 

@@ -1,4 +1,6 @@
 package io.raftmq.broker.partition.format;
+import io.raftmq.broker.partition.model.tier.Chunk;
+import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -70,6 +72,9 @@ public final class RecordSamples {
             new PartitionRecord.PackKeys(),
             new PartitionRecord.EvictGroup(300),
             new PartitionRecord.Seal(),
+new TierRecord.Archived(6, new Chunk(7, 300, 2, 70_000, "ab".repeat(32), new Chunk.Origin("cd".repeat(16), 9)), 500, 60_000),
+new TierRecord.KeepLocalFrom(new ArchiveTotals.Boundary(200, 400, 50_000)),
+new TierRecord.DropChunks(300, 6),
             new PartitionRecord.CutBatch(
                     new QueueEntry(
                             1_000, 2, 5_000, 26, 300, 3, 1_700_000_000_000L, 1_699_999_999_000L, 1L << 45, 5_000, true),

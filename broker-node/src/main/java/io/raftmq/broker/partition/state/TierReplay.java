@@ -1,0 +1,58 @@
+package io.raftmq.broker.partition.state;
+import io.raftmq.broker.partition.model.tier.ArchiveTotals;
+import java.util.ArrayList;
+import java.util.List;
+import io.raftmq.broker.partition.format.TierLayout;
+import io.raftmq.broker.partition.model.tier.ChunkRow;
+import io.raftmq.broker.partition.format.TierRecord;
+
+/** What each {@link TierRecord} does to a partition's state. */
+final class TierReplay {
+    private TierReplay() {}
+
+    static void apply(TierRecord record, PartitionState state, long timeMs) {
+        ArchiveTotals totals = state.head.archive();
+        if (record instanceof TierRecord.Archived r) {
+            if (r.previousTo() == totals.archivedTo() && r.chunk().firstIndex() > totals.archivedTo()) {
+                put(new ChunkRow(r.chunk(), totals.added().bytes(), 0), state);
+                state.head.archive(totals.withAdded(r.chunk(), r.endOffset(), r.queuedBytes()));
+            }
+        } else if (record instanceof TierRecord.KeepLocalFrom r) {
+            if (r.from().index() > totals.local().index() && r.from().index() <= totals.unarchived().index()) {
+                state.head.archive(totals.withLocal(r.from()));
+            }
+        } else if (record instanceof TierRecord.DropChunks r) {
+            drop(r, state, timeMs);
+        } else {
+            throw PartitionState.noReplayFor(record);
+        }
+    }
+
+    private static void drop(TierRecord.DropChunks record, PartitionState state, long timeMs) {
+        ArchiveTotals totals = state.head.archive();
+        for (ChunkRow row : rows(totals.removed().lastIndex(), Math.min(record.removeThrough(), totals.dead().lastIndex()), state)) {
+            state.overlay.delete(TierLayout.key(row.chunk().firstIndex()));
+            totals = totals.withRemoved(row.chunk());
+        }
+        for (ChunkRow row : rows(totals.dead().lastIndex(), record.deadThrough(), state)) {
+            put(new ChunkRow(row.chunk(), row.bytesBefore(), Math.max(1, timeMs)), state);
+            totals = totals.withDead(row.chunk());
+        }
+        state.head.archive(totals);
+    }
+
+    private static List<ChunkRow> rows(long after, long through, PartitionState state) {
+        List<ChunkRow> rows = new ArrayList<>();
+        if (through > after) {
+            state.overlay.scan(TierLayout.key(after + 1), TierLayout.end(), (key, value) -> {
+                ChunkRow row = TierLayout.row(key, value);
+                return row.chunk().lastIndex() <= through && rows.add(row);
+            });
+        }
+        return rows;
+    }
+
+    private static void put(ChunkRow row, PartitionState state) {
+        state.overlay.put(TierLayout.key(row.chunk().firstIndex()), TierLayout.value(row));
+    }
+}
