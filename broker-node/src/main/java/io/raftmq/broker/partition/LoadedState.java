@@ -1,8 +1,8 @@
 package io.raftmq.broker.partition;
-import io.raftmq.broker.partition.query.Archive;
 
 import io.raftmq.broker.partition.format.EntryReader;
 import io.raftmq.broker.partition.format.PartitionRecord;
+import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.partition.query.DeadLetterQueues;
 import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.partition.query.MessagePlaces;
@@ -24,7 +24,7 @@ final class LoadedState {
     final QueueIndex queue;
     final Checkpoints checkpoints;
     final StoredMessages messages;
-final Archive archive;
+    final Archive archive;
     final WaitingMessages waiting;
     final GroupStandings groups;
     final DeadLetterQueues deadLetters;
@@ -36,7 +36,7 @@ final Archive archive;
         queue = StateLoader.read(() -> new QueueIndex(reader, state.head));
         checkpoints = StateLoader.read(() -> Checkpoints.load(reader, state.groups));
         messages = new StoredMessages(state, queue);
-archive = new Archive(reader, state.head, state.heldTables);
+        archive = new Archive(reader, state.head, state.heldTables);
         waiting = new WaitingMessages(state);
         groups = new GroupStandings(state);
         deadLetters = new DeadLetterQueues(state, new MessagePlaces(reader, state, queue));

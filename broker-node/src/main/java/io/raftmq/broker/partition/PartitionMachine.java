@@ -1,5 +1,4 @@
 package io.raftmq.broker.partition;
-import io.raftmq.broker.partition.query.Archive;
 
 import io.raftmq.broker.partition.decide.PartitionLeader;
 import io.raftmq.broker.partition.decide.Pipeline;
@@ -11,6 +10,7 @@ import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.StateSizes;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.partition.query.DeadLetterQueues;
 import io.raftmq.broker.partition.query.GroupLedgers;
 import io.raftmq.broker.partition.query.GroupStandings;
@@ -203,12 +203,17 @@ public final class PartitionMachine {
      * or that of the lowest body.
      */
     public long trimmableRaftIndex() {
-        return archive().trimmableRaftIndex(); }
+        return archive().trimmableRaftIndex();
+    }
 
-/** Where the local log may be cut. */
-public long localRaftIndex() { return archive().localRaftIndex(); }
+    /** Where the local log may be cut. */
+    public long localRaftIndex() {
+        return archive().localRaftIndex();
+    }
 
-public Archive archive() { return loaded().archive; }
+    public Archive archive() {
+        return loaded().archive;
+    }
 
     /**
      * The lowest Raft index the queue needs for what was stored there: that of the first retained messages; with none, the
@@ -222,11 +227,13 @@ public Archive archive() { return loaded().archive; }
      * What a full disk may take: all but the newest batch, or with an archive only what is archived. Bodies that lie in front of the queue
      * stay until they are carried.
      */
-public SpareEntries spareEntries() { long queue = queueRaftIndex();
-if (!archive().isEmpty()) {
- long local = localRaftIndex();
- return new SpareEntries(local, Math.max(local, queue), Math.max(queue, archive().archivedTo() + 1));
-}
+    public SpareEntries spareEntries() {
+        long queue = queueRaftIndex();
+        if (!archive().isEmpty()) {
+            long local = localRaftIndex();
+            return new SpareEntries(
+                    local, Math.max(local, queue), Math.max(queue, archive().archivedTo() + 1));
+        }
         QueueEntry newest = messages().floor(endOffset() - 1);
         return new SpareEntries(trimmableRaftIndex(), queue, newest == null ? queue : newest.queuedIndex());
     }

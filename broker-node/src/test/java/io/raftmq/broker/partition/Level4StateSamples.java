@@ -11,9 +11,9 @@ import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** As {@link PartitionStateSamples}, for feature level 4: tails of lanes, ledgers, dormant groups and generations of dedupe keys. */
+/** As {@link PartitionStateSamples}, for feature level 4: tails of lanes, ledgers, dormant groups, generations of dedupe keys and chunks. */
 public final class Level4StateSamples {
-    private static final String KINDS = "35 56 57 58 70 71 72";
+    private static final String KINDS = "35 56 57 58 60 70 71 72";
     private static final int BLOCKED = 40;
 
     private final TestPartition p =
@@ -27,6 +27,7 @@ public final class Level4StateSamples {
         TestPartition p = history.p;
         p.committed(p.leader.decideProduce(TestBatches.keyed(8, 0, "order-1"), p.now));
         p.committed(p.leader.decideTrim(new Retention(-1, -1, p.index), p.now));
+        new TestTier(p).upload();
         return PartitionStateSamples.samples(p);
     }
 
@@ -60,6 +61,7 @@ public final class Level4StateSamples {
     public static void verify(Map<String, byte[]> stored) {
         PartitionMachine machine = new PartitionMachine(PartitionLimits.DEFAULT);
         machine.load(PartitionStateSamples.replayed(stored, KINDS));
+        assertThat(machine.archive().liveChunks(0, 10)).hasSize(1);
         assertThat(machine.groups().residentNames()).containsExactly(GROUP);
         assertThat(machine.groups().lags()).containsEntry(GROUP, BLOCKED + 1L).containsKey("departed");
         assertThat(machine.stories().of(GROUP, 2 * BLOCKED - 2).place()).isEqualTo(Place.PARKED);

@@ -9,7 +9,6 @@ import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
-import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.model.transaction.TransactionLimits;
@@ -50,7 +49,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
 
@@ -95,6 +93,10 @@ final class RandomPartitionLog {
         p.featureLevel = FeatureLevel.SUPPORTED;
         for (int step = 0; step < steps; step++) {
             act(random.nextInt(1_000));
+            // The tier is turned on, off and on again.
+            if (step % 4 == 0 && 4 * step / steps % 2 == 1) {
+                new TestTier(p).act(random);
+            }
             if (step % 100 == 0) {
                 p.leader.decideDormancy(false, p.now);
             }
@@ -441,7 +443,7 @@ final class RandomPartitionLog {
         p.leader.keyExpiry().decide(60_000, p.now);
         switch (random.nextInt(8)) {
             case 0 -> p.leader.decideTrim(new Retention(random.nextInt(120_000), -1, p.index % 2), p.now);
-            case 1 -> carry();
+            case 1 -> new TestTier(p).carry(p.leader.planCarry(p.machine.queueRaftIndex(), 1L << 40, true, p.now));
             case 2 -> p.leader.decideForgetProducers(p.now);
             case 3 -> p.leader.decideForgetMembers(p.now);
             case 4 -> p.leader.decideForgetGroups(p.now);
@@ -449,15 +451,6 @@ final class RandomPartitionLog {
                 p.leader.decideTrimTo(
                         Math.min(p.machine.endOffset(), p.machine.logStartOffset() + p.index % 8), Map::of, p.now);
             default -> p.leader.decideForgetDecisions(p.now);
-        }
-    }
-
-    private void carry() {
-        for (Body body : p.leader
-                .planCarry(p.machine.queueRaftIndex(), 1L << 40, true, p.now)
-                .bodies()) {
-            ByteBuffer entry = Objects.requireNonNull(p.log.get(body.raftIndex()));
-            p.leader.decideCarry(body.id(), entry.slice(body.position(), body.length()), p.now);
         }
     }
 

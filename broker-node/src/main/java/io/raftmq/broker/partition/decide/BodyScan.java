@@ -1,10 +1,11 @@
 package io.raftmq.broker.partition.decide;
-import java.util.function.Predicate;
+
 import io.raftmq.broker.partition.model.held.Body;
-import java.util.ArrayList;
-import io.raftmq.broker.partition.state.PartitionState;
-import java.util.List;
 import io.raftmq.broker.partition.model.held.BodyId;
+import io.raftmq.broker.partition.state.PartitionState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param dead those that nothing refers to
  * @param next where the search goes on; null at the end
  */
-record BodyScan(List<Body> needed, List<BodyId> dead, @Nullable Body next) {
+record BodyScan(
+        List<Body> needed, List<BodyId> dead, @Nullable Body next) {
     private static final int BODIES = 1_000;
     private static final int CARRY_BYTES = 512 << 10;
 

@@ -5,9 +5,7 @@ import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.broker.partition.model.held.BodyId;
 import io.raftmq.broker.partition.state.PartitionState;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +38,8 @@ final class CarryDecider {
         if (pipeline.refused() != null) {
             return CarryPlan.NOTHING;
         }
-        long from = applied.heldTables.lowestBodyFrom(applied.head.archive().local().index());
+        long from =
+                applied.heldTables.lowestBodyFrom(applied.head.archive().local().index());
         BodyScan lowest = BodyScan.of(applied, from, null, neededIndex, applied.head.logStart());
         List<BodyId> dead = lowest.dead();
         // What is of no use and was not found yet counts as useful: a yes is right all the same, a no only for now.
@@ -48,7 +47,8 @@ final class CarryDecider {
         if (lowest.next() == null) {
             next = null;
         } else if (dead.isEmpty() && !pays) {
-            BodyScan later = BodyScan.of(applied, from, next == null ? lowest.next() : next, neededIndex, applied.head.logStart());
+            BodyScan later = BodyScan.of(
+                    applied, from, next == null ? lowest.next() : next, neededIndex, applied.head.logStart());
             dead = later.dead();
             next = later.next();
         }

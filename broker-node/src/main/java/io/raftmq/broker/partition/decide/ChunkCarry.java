@@ -1,11 +1,12 @@
 package io.raftmq.broker.partition.decide;
-import io.raftmq.broker.partition.model.held.Body;
-import io.raftmq.broker.partition.state.PartitionState;
-import java.util.Objects;
-import java.util.List;
+
 import io.raftmq.broker.partition.format.HeldRecord;
-import org.jspecify.annotations.Nullable;
+import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.broker.partition.query.Archive;
+import io.raftmq.broker.partition.state.PartitionState;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the carry-forward of the bodies in a range of chunks. A pass first adds up the needed bodies, in steps, and then carries them if
@@ -22,8 +23,13 @@ final class ChunkCarry {
 
     private static final class Pass {
         final Range range;
-        @Nullable Body next;
-        @Nullable Body firstNeeded;
+
+        @Nullable
+        Body next;
+
+        @Nullable
+        Body firstNeeded;
+
         long neededBytes;
         boolean carrying;
 
@@ -64,7 +70,9 @@ final class ChunkCarry {
             measure(pass, found.needed(), pressed);
         }
         current = pass.next == null ? null : pass;
-        ProposedEntry dropped = found.dead().isEmpty() ? null : pipeline.append(new HeldRecord.DropBodies(found.dead()), pipeline.time(nowMs));
+        ProposedEntry dropped = found.dead().isEmpty()
+                ? null
+                : pipeline.append(new HeldRecord.DropBodies(found.dead()), pipeline.time(nowMs));
         return new CarryPlan(carried, dropped, current != null);
     }
 
@@ -74,7 +82,8 @@ final class ChunkCarry {
             pass.neededBytes += body.length();
         }
         if (pass.next == null && pass.firstNeeded != null) {
-            long garbage = archive.chunkBytes(pass.firstNeeded.raftIndex(), pass.range.freedBelow() - 1) - pass.neededBytes;
+            long garbage =
+                    archive.chunkBytes(pass.firstNeeded.raftIndex(), pass.range.freedBelow() - 1) - pass.neededBytes;
             pass.carrying = garbage >= pass.neededBytes / (pressed ? CarryDecider.PRESSED_RATIO : 1);
             pass.next = pass.carrying ? pass.firstNeeded : null;
         }

@@ -107,7 +107,7 @@ public final class PartitionLeader {
     private final AppliedTransactions transactions;
     private final TimerDecider timers;
     private final CarryDecider carry;
-private final TierDecider tier;
+    private final TierDecider tier;
     private final RedeliverDecider redeliver;
     private final SpillDecider spills;
     private final StuckMessageDecider stuck;
@@ -159,7 +159,7 @@ private final TierDecider tier;
         exactTrim = new ExactTrimDecider(pipeline, queue, trim);
         timers = new TimerDecider(pipeline);
         carry = new CarryDecider(pipeline, applied);
-tier = new TierDecider(pipeline, applied, queue);
+        tier = new TierDecider(pipeline, applied, queue);
         claim = new ClaimDecider(
                 pipeline, keyExpiry, room, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_CLAIMS);
         ownerDeadLetters = new OwnerDeadLetterDecider(pipeline, applied, opener, deadLetters, takeover);
@@ -543,9 +543,14 @@ tier = new TierDecider(pipeline, applied, queue);
      * @param pressed the disk is nearly full
      */
     public CarryPlan planCarry(long neededIndex, long logBytes, boolean pressed, long nowMs) {
-        return tier.archivesQueue() ? tier.planLocalCarry(pressed, nowMs) : carry.plan(neededIndex, logBytes, pressed, nowMs); }
+        return tier.archivesQueue()
+                ? tier.planLocalCarry(pressed, nowMs)
+                : carry.plan(neededIndex, logBytes, pressed, nowMs);
+    }
 
-public TierDecider tier() { return tier; }
+    public TierDecider tier() {
+        return tier;
+    }
 
     /** Stores a body's bytes once more. */
     public Decision<Boolean> decideCarry(BodyId body, ByteBuffer batch, long nowMs) {

@@ -215,9 +215,11 @@ public final class Pipeline {
         return level() >= FeatureLevel.KEY_GENERATIONS;
     }
 
-    boolean mayArchive() { return level() >= FeatureLevel.TIER; }
+    boolean mayArchive() {
+        return level() >= FeatureLevel.TIER;
+    }
 
-/** Adds up to three records to one entry. */
+    /** Adds up to three records to one entry. */
     ProposedEntry appendTogether(List<PartitionRecord> records, long timeMs) {
         ProposedEntry entry = entryFor(0, timeMs);
         if (!view.head.keepsLedgers() && keepsLedgers()) {

@@ -1,15 +1,16 @@
 package io.raftmq.broker.partition.decide;
-import io.raftmq.broker.partition.state.QueueIndex;
-import io.raftmq.broker.partition.model.QueueEntry;
-import io.raftmq.broker.partition.model.tier.Chunk;
-import io.raftmq.broker.partition.query.Archive;
-import io.raftmq.broker.partition.model.tier.ArchiveTotals;
-import io.raftmq.broker.partition.state.PartitionState;
+
 import io.raftmq.broker.partition.format.TierRecord;
+import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.tier.ArchiveTotals;
+import io.raftmq.broker.partition.model.tier.Chunk;
+import io.raftmq.broker.partition.model.tier.DeadChunk;
+import io.raftmq.broker.partition.query.Archive;
+import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.broker.partition.state.QueueIndex;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.List;
-import io.raftmq.broker.partition.model.tier.DeadChunk;
 
 /**
  * Decides what is archived, what stays local, and which chunks are dropped. Except for {@link #decideArchived}, a result of true means that
@@ -45,7 +46,8 @@ public final class TierDecider {
         if (refused != null) {
             return refused;
         } else if (!pipeline.mayArchive()) {
-            return Decision.Refused.lasting(ErrorCode.FEATURE_LEVEL, "tiered storage requires feature level " + FeatureLevel.TIER);
+            return Decision.Refused.lasting(
+                    ErrorCode.FEATURE_LEVEL, "tiered storage requires feature level " + FeatureLevel.TIER);
         }
         long archivedTo = proposed().archivedTo();
         if (chunk.firstIndex() <= archivedTo || chunk.firstIndex() > Math.max(archivedTo + 1, archive.nextIndex())) {
@@ -59,8 +61,9 @@ public final class TierDecider {
     public Decision<Boolean> decideKeepLocal(long maxAgeMs, long maxBytes, long nowMs) {
         if (!archive.isEmpty() && archive.localFrom() <= archive.archivedTo()) {
             long stored = applied.head.storedBytes();
-            QueueEntry kept = queue.floor(queue.firstWhere(batch ->
-                    (maxAgeMs < 0 || batch.storeTimeMs() > nowMs - maxAgeMs) && (maxBytes < 0 || stored - batch.bytesBefore() <= maxBytes)));
+            QueueEntry kept =
+                    queue.floor(queue.firstWhere(batch -> (maxAgeMs < 0 || batch.storeTimeMs() > nowMs - maxAgeMs)
+                            && (maxBytes < 0 || stored - batch.bytesBefore() <= maxBytes)));
             expiredBelow = Math.min(kept == null ? Long.MAX_VALUE : kept.queuedIndex(), archive.archivedTo() + 1);
         }
         return decideCatchUp(nowMs);
@@ -96,7 +99,10 @@ public final class TierDecider {
         });
         return end[0] == from
                 ? new Decision.Done<>(false)
-                : propose(new TierRecord.KeepLocalFrom(end[0] == target.index() ? target : boundary(end[0])), seen[0] > BODIES_PER_STEP, nowMs);
+                : propose(
+                        new TierRecord.KeepLocalFrom(end[0] == target.index() ? target : boundary(end[0])),
+                        seen[0] > BODIES_PER_STEP,
+                        nowMs);
     }
 
     /** Marks the chunks that nothing refers to any more. */
@@ -110,8 +116,13 @@ public final class TierDecider {
         if (archive.liveChunks(from, 1).stream().noneMatch(oldest -> oldest.lastIndex() < needed)) {
             return new Decision.Done<>(false);
         }
-        List<Chunk> dead = archive.liveChunks(from, CHUNKS_PER_STEP).stream().filter(chunk -> chunk.lastIndex() < needed).toList();
-        return propose(new TierRecord.DropChunks(dead.get(dead.size() - 1).lastIndex(), 0), dead.size() == CHUNKS_PER_STEP, nowMs);
+        List<Chunk> dead = archive.liveChunks(from, CHUNKS_PER_STEP).stream()
+                .filter(chunk -> chunk.lastIndex() < needed)
+                .toList();
+        return propose(
+                new TierRecord.DropChunks(dead.get(dead.size() - 1).lastIndex(), 0),
+                dead.size() == CHUNKS_PER_STEP,
+                nowMs);
     }
 
     /** Removes the rows of the dead chunks up to an index. Their objects must all have been deleted. */
@@ -121,10 +132,16 @@ public final class TierDecider {
             return refused;
         }
         List<Chunk> deleted = archive.deadChunks(proposed().removed().lastIndex() + 1, CHUNKS_PER_STEP).stream()
-                .map(DeadChunk::chunk).filter(chunk -> chunk.lastIndex() <= throughIndex).toList();
+                .map(DeadChunk::chunk)
+                .filter(chunk -> chunk.lastIndex() <= throughIndex)
+                .toList();
         return deleted.isEmpty()
                 ? new Decision.Done<>(false)
-                : propose(new TierRecord.DropChunks(0, deleted.get(deleted.size() - 1).lastIndex()), deleted.size() == CHUNKS_PER_STEP, nowMs);
+                : propose(
+                        new TierRecord.DropChunks(
+                                0, deleted.get(deleted.size() - 1).lastIndex()),
+                        deleted.size() == CHUNKS_PER_STEP,
+                        nowMs);
     }
 
     /** The bodies that are only in the store and have outlived retention. They keep their chunks, and all later ones, from being dropped. */
@@ -133,7 +150,14 @@ public final class TierDecider {
             return CarryPlan.NOTHING;
         }
         long freedBelow = chunkStart(applied.head.queueRaftIndex());
-        return archiveCarry.plan(new ChunkCarry.Range(archive.trimmableRaftIndex(), Math.min(archive.localFrom(), freedBelow), freedBelow, queue.start()), false, nowMs);
+        return archiveCarry.plan(
+                new ChunkCarry.Range(
+                        archive.trimmableRaftIndex(),
+                        Math.min(archive.localFrom(), freedBelow),
+                        freedBelow,
+                        queue.start()),
+                false,
+                nowMs);
     }
 
     /** Whether the queue starts in the archive, so that its bytes say nothing about the local log's. */
@@ -152,7 +176,8 @@ public final class TierDecider {
         // Disk pressure cannot wait for its target to reach the end of a chunk.
         Chunk pressedChunk = archive.chunkOf(pressedBelow - 1);
         long end = Math.max(chunkStart(target), pressedChunk == null ? 0 : pressedChunk.lastIndex() + 1);
-        return localCarry.plan(new ChunkCarry.Range(from, end, end, boundary(target).offset()), pressed, nowMs);
+        return localCarry.plan(
+                new ChunkCarry.Range(from, end, end, boundary(target).offset()), pressed, nowMs);
     }
 
     private long chunkStart(long index) {
@@ -163,7 +188,8 @@ public final class TierDecider {
     private ArchiveTotals.Boundary boundary(long index) {
         long offset = queue.firstWhere(batch -> batch.queuedIndex() >= index);
         QueueEntry first = queue.floor(offset);
-        return new ArchiveTotals.Boundary(index, offset, first == null ? applied.head.storedBytes() : first.bytesBefore());
+        return new ArchiveTotals.Boundary(
+                index, offset, first == null ? applied.head.storedBytes() : first.bytesBefore());
     }
 
     private ArchiveTotals proposed() {

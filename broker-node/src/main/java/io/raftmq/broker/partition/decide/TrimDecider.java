@@ -113,7 +113,10 @@ final class TrimDecider {
     }
 
     /** A trim would delete the whole archive before it freed a local byte. */
-private long byPressure(long belowIndex) { return belowIndex == 0 || pipeline.view().head.archive().liveCount() > 0 ? 0 : queue.firstWhere(batch -> batch.queuedIndex() >= belowIndex);
+    private long byPressure(long belowIndex) {
+        return belowIndex == 0 || pipeline.view().head.archive().liveCount() > 0
+                ? 0
+                : queue.firstWhere(batch -> batch.queuedIndex() >= belowIndex);
     }
 
     private long newestBatch() {

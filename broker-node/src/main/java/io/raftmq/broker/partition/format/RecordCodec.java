@@ -92,8 +92,10 @@ public final class RecordCodec {
         if (record instanceof Fail r) {
             return DeadLetterCodec.write(r, to);
         }
-        if (record instanceof TierRecord r) { return TierCodec.write(r, to); }
-if (record instanceof RestoreRecord r) {
+        if (record instanceof TierRecord r) {
+            return TierCodec.write(r, to);
+        }
+        if (record instanceof RestoreRecord r) {
             return RestoreCodec.write(r, to);
         }
         if (record instanceof LedgerRecord r) {
@@ -156,7 +158,7 @@ if (record instanceof RestoreRecord r) {
             case RecordType.EVICT_GROUP -> new PartitionRecord.EvictGroup(number(from));
             case RecordType.CUT_BATCH -> CutBatchCodec.read(from);
             case RecordType.ARCHIVED, RecordType.KEEP_LOCAL_FROM, RecordType.DROP_CHUNKS -> TierCodec.read(type, from);
-case RecordType.SEAL -> new PartitionRecord.Seal();
+            case RecordType.SEAL -> new PartitionRecord.Seal();
             case RecordType.TRIM -> new Trim(from.varint(), from.varint(), from.varint());
             case RecordType.PACK_KEYS -> new PartitionRecord.PackKeys();
             case RecordType.SKIP_LEASES -> new SkipLeases(from.varint());

@@ -73,9 +73,9 @@ public final class RecordType {
     static final int SPILL_TAILS = 55;
     static final int RELEASE_DISCARDED = 91;
 
-static final int ARCHIVED = 100;
-static final int KEEP_LOCAL_FROM = 101;
-static final int DROP_CHUNKS = 102;
+    static final int ARCHIVED = 100;
+    static final int KEEP_LOCAL_FROM = 101;
+    static final int DROP_CHUNKS = 102;
 
     private RecordType() {}
 
@@ -128,7 +128,7 @@ static final int DROP_CHUNKS = 102;
             case PUT_RETRY_KEYS -> FeatureLevel.RETRY_KEYS;
             case EVICT_GROUP, SEAL -> FeatureLevel.DORMANT_GROUPS;
             case ARCHIVED, KEEP_LOCAL_FROM, DROP_CHUNKS -> FeatureLevel.TIER;
-case CUT_BATCH -> FeatureLevel.TOPIC_TRIM;
+            case CUT_BATCH -> FeatureLevel.TOPIC_TRIM;
             case OWN_HELD -> FeatureLevel.OWNERS;
             case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;
             case SPILL -> FeatureLevel.SPILLED_RETRIES;

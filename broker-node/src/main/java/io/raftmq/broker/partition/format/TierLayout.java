@@ -1,8 +1,9 @@
 package io.raftmq.broker.partition.format;
+
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
+import io.raftmq.broker.partition.model.tier.ChunkRow;
 import java.nio.ByteBuffer;
 import java.util.List;
-import io.raftmq.broker.partition.model.tier.ChunkRow;
 
 /**
  * The archive in a partition's state. Its {@link ArchiveTotals} are part of the head.
@@ -26,7 +27,10 @@ public final class TierLayout {
     }
 
     public static byte[] value(ChunkRow row) {
-        return TierCodec.write(row.chunk(), new ByteSink(96)).varint(row.bytesBefore()).varint(row.deadSinceMs()).toArray();
+        return TierCodec.write(row.chunk(), new ByteSink(96))
+                .varint(row.bytesBefore())
+                .varint(row.deadSinceMs())
+                .toArray();
     }
 
     public static ChunkRow row(byte[] key, byte[] value) {
@@ -45,7 +49,8 @@ public final class TierLayout {
     }
 
     public static ArchiveTotals totals(ByteSource from) {
-        return new ArchiveTotals(TierCodec.boundary(from), TierCodec.boundary(from), prefix(from), prefix(from), prefix(from));
+        return new ArchiveTotals(
+                TierCodec.boundary(from), TierCodec.boundary(from), prefix(from), prefix(from), prefix(from));
     }
 
     private static ArchiveTotals.Prefix prefix(ByteSource from) {

@@ -1,4 +1,5 @@
 package io.raftmq.broker.partition.format;
+
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
 

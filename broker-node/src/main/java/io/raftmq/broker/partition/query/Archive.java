@@ -1,18 +1,19 @@
 package io.raftmq.broker.partition.query;
-import io.raftmq.broker.partition.model.tier.ArchiveTotals;
-import io.raftmq.broker.partition.format.StateValues;
-import io.raftmq.broker.partition.state.PartitionHead;
-import java.util.function.Predicate;
+
 import io.raftmq.broker.partition.format.StateKeys;
-import io.raftmq.broker.partition.model.tier.DeadChunk;
-import java.util.ArrayList;
-import io.raftmq.broker.partition.state.HeldTables;
+import io.raftmq.broker.partition.format.StateValues;
 import io.raftmq.broker.partition.format.TierLayout;
-import java.util.List;
-import io.raftmq.broker.partition.model.tier.ChunkRow;
-import io.raftmq.store.StateReader;
-import org.jspecify.annotations.Nullable;
+import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
+import io.raftmq.broker.partition.model.tier.ChunkRow;
+import io.raftmq.broker.partition.model.tier.DeadChunk;
+import io.raftmq.broker.partition.state.HeldTables;
+import io.raftmq.broker.partition.state.PartitionHead;
+import io.raftmq.store.StateReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which of a partition's Raft entries are in the object store, and which must be in the local log. Every entry that the state refers to
@@ -102,7 +103,9 @@ public final class Archive {
     /** The store time of the oldest unarchived message; 0 if there is none. */
     public long oldestUnarchivedMs() {
         byte[] batch = hasUnarchived() ? state.get(StateKeys.queue(archivedOffset())) : null;
-        return batch == null ? 0 : StateValues.queueEntry(archivedOffset(), batch).storeTimeMs();
+        return batch == null
+                ? 0
+                : StateValues.queueEntry(archivedOffset(), batch).storeTimeMs();
     }
 
     /** The live chunk with this entry, or null. */
@@ -135,7 +138,11 @@ public final class Archive {
     public List<DeadChunk> deadChunks(long fromIndex, int max) {
         List<DeadChunk> page = new ArrayList<>();
         if (deadCount() > 0) {
-            scan(Math.max(fromIndex, firstListed()), row -> !row.isLive() && page.size() < max && page.add(new DeadChunk(row.chunk(), row.deadSinceMs())));
+            scan(
+                    Math.max(fromIndex, firstListed()),
+                    row -> !row.isLive()
+                            && page.size() < max
+                            && page.add(new DeadChunk(row.chunk(), row.deadSinceMs())));
         }
         return page;
     }
@@ -157,7 +164,10 @@ public final class Archive {
 
     private void scan(long fromIndex, Predicate<ChunkRow> visitor) {
         Chunk first = listedChunkOf(fromIndex);
-        state.scan(TierLayout.key(first == null ? fromIndex : first.firstIndex()), TierLayout.end(), (key, value) -> visitor.test(TierLayout.row(key, value)));
+        state.scan(
+                TierLayout.key(first == null ? fromIndex : first.firstIndex()),
+                TierLayout.end(),
+                (key, value) -> visitor.test(TierLayout.row(key, value)));
     }
 
     private @Nullable ChunkRow floor(long index) {

@@ -1,5 +1,4 @@
 package io.raftmq.broker.partition.state;
-import io.raftmq.store.StateReader;
 
 import io.raftmq.broker.partition.format.HeldKeys;
 import io.raftmq.broker.partition.format.HeldValues;
@@ -13,6 +12,7 @@ import io.raftmq.broker.partition.model.timer.DueWindow;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
+import io.raftmq.store.StateReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -204,8 +204,11 @@ public final class HeldTables implements HeldStore, DueIndex {
     /** Visits the bodies from Raft index {@code from} to before {@code end}, until {@code taker} returns false. */
     public void bodies(long from, long end, Predicate<Body> taker) {
         if (from < end) {
-            state.scan(HeldKeys.body(from, 0), HeldKeys.body(end, 0),
-                (key, value) -> taker.test(HeldValues.body(HeldKeys.firstOf(key), HeldKeys.positionOf(key), value)));
+            state.scan(
+                    HeldKeys.body(from, 0),
+                    HeldKeys.body(end, 0),
+                    (key, value) ->
+                            taker.test(HeldValues.body(HeldKeys.firstOf(key), HeldKeys.positionOf(key), value)));
         }
     }
 

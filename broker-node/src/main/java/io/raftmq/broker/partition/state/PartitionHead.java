@@ -1,17 +1,17 @@
 package io.raftmq.broker.partition.state;
-import io.raftmq.broker.partition.format.StateKeys;
-import io.raftmq.broker.partition.model.tier.ArchiveTotals;
-import io.raftmq.broker.partition.format.TierLayout;
-import io.raftmq.store.StateReader;
 
 import io.raftmq.broker.partition.format.ByteSink;
 import io.raftmq.broker.partition.format.ByteSource;
 import io.raftmq.broker.partition.format.PartitionRecord.Trim;
 import io.raftmq.broker.partition.format.RestoreCodec;
+import io.raftmq.broker.partition.format.StateKeys;
+import io.raftmq.broker.partition.format.TierLayout;
 import io.raftmq.broker.partition.format.UnreadableEntryException;
 import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.held.HeldTotals;
+import io.raftmq.broker.partition.model.tier.ArchiveTotals;
+import io.raftmq.store.StateReader;
 
 /** The scalars of a partition's state; stored as one value with each entry. */
 public final class PartitionHead {
@@ -67,13 +67,18 @@ public final class PartitionHead {
         firstIndex = from.varint();
         held = new HeldTotals(from.varint(), from.varint(), from.varint(), from.varint(), from.varint());
         events = from.varint();
-        int flags = from.left() > 0 ? from.varint(1, PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS | SEALED | HAS_ARCHIVE) : 0;
+        int flags =
+                from.left() > 0 ? from.varint(1, PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS | SEALED | HAS_ARCHIVE) : 0;
         sealed = (flags & SEALED) != 0;
         keepsLedgers = (flags & KEEPS_LEDGERS) != 0;
         packsKeys = (flags & PACKS_KEYS) != 0;
-        if ((flags & HAS_ARCHIVE) != 0) { archive = TierLayout.totals(from); }
-if ((flags & HAS_PAUSES) != 0) { pauses = RestoreCodec.readPauses(from); }
-from.end();
+        if ((flags & HAS_ARCHIVE) != 0) {
+            archive = TierLayout.totals(from);
+        }
+        if ((flags & HAS_PAUSES) != 0) {
+            pauses = RestoreCodec.readPauses(from);
+        }
+        from.end();
     }
 
     public static PartitionHead read(StateReader state) {
@@ -106,12 +111,22 @@ from.end();
                 .varint(held.bodyBytes())
                 .varint(held.movedBelow())
                 .varint(events);
-        int flags = (packsKeys ? PACKS_KEYS : 0) | (keepsLedgers ? KEEPS_LEDGERS : 0) | (sealed ? SEALED : 0) | (pauses.periods().isEmpty() ? 0 : HAS_PAUSES) | (archive.archivedTo() > 0 ? HAS_ARCHIVE : 0);
+        int flags = (packsKeys ? PACKS_KEYS : 0)
+                | (keepsLedgers ? KEEPS_LEDGERS : 0)
+                | (sealed ? SEALED : 0)
+                | (pauses.periods().isEmpty() ? 0 : HAS_PAUSES)
+                | (archive.archivedTo() > 0 ? HAS_ARCHIVE : 0);
         // Absent until set: below feature level 3 the bytes must equal those of older nodes.
-        if (flags != 0) { to.varint(flags); }
-if ((flags & HAS_ARCHIVE) != 0) { TierLayout.write(archive, to); }
-if ((flags & HAS_PAUSES) != 0) { RestoreCodec.write(pauses, to); }
-return to.toArray();
+        if (flags != 0) {
+            to.varint(flags);
+        }
+        if ((flags & HAS_ARCHIVE) != 0) {
+            TierLayout.write(archive, to);
+        }
+        if ((flags & HAS_PAUSES) != 0) {
+            RestoreCodec.write(pauses, to);
+        }
+        return to.toArray();
     }
 
     PartitionHead copy() {
@@ -169,11 +184,17 @@ return to.toArray();
     }
 
     /** As {@link #firstIndex}, but the index after {@link #lastIndex} if no message is retained. */
-    public long queueRaftIndex() { return firstIndex > 0 ? firstIndex : lastIndex + 1; }
+    public long queueRaftIndex() {
+        return firstIndex > 0 ? firstIndex : lastIndex + 1;
+    }
 
-    public ArchiveTotals archive() { return archive; }
+    public ArchiveTotals archive() {
+        return archive;
+    }
 
-    void archive(ArchiveTotals value) { archive = value; }
+    void archive(ArchiveTotals value) {
+        archive = value;
+    }
 
     /** Events of messages' stories told so far. */
     public long events() {

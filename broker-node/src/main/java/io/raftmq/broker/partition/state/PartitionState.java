@@ -1,5 +1,4 @@
 package io.raftmq.broker.partition.state;
-import io.raftmq.broker.partition.format.TierRecord;
 
 import io.raftmq.broker.partition.format.ClaimRecord;
 import io.raftmq.broker.partition.format.DeadLetterRecord;
@@ -31,6 +30,7 @@ import io.raftmq.broker.partition.format.SpillRecord.Spill;
 import io.raftmq.broker.partition.format.SpillRecord.SpillTails;
 import io.raftmq.broker.partition.format.StoryRecord;
 import io.raftmq.broker.partition.format.TakeoverRecord;
+import io.raftmq.broker.partition.format.TierRecord;
 import io.raftmq.broker.partition.format.TransactionRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.PartitionLimits;
@@ -279,8 +279,8 @@ public final class PartitionState {
         } else if (record instanceof ForgetProducers r) {
             forget(r, changes);
         } else if (record instanceof TierRecord r) {
-TierReplay.apply(r, this, at.timeMs());
-} else if (record instanceof RestoreRecord r) {
+            TierReplay.apply(r, this, at.timeMs());
+        } else if (record instanceof RestoreRecord r) {
             RestoreReplay.apply(r, this, at, changes);
         } else if (record instanceof TakeoverRecord r) {
             new TakeoverReplay(this, story).apply(r, at, changes);

@@ -1,10 +1,11 @@
 package io.raftmq.broker.partition.state;
+
+import io.raftmq.broker.partition.format.TierLayout;
+import io.raftmq.broker.partition.format.TierRecord;
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
+import io.raftmq.broker.partition.model.tier.ChunkRow;
 import java.util.ArrayList;
 import java.util.List;
-import io.raftmq.broker.partition.format.TierLayout;
-import io.raftmq.broker.partition.model.tier.ChunkRow;
-import io.raftmq.broker.partition.format.TierRecord;
 
 /** What each {@link TierRecord} does to a partition's state. */
 final class TierReplay {
@@ -18,7 +19,8 @@ final class TierReplay {
                 state.head.archive(totals.withAdded(r.chunk(), r.endOffset(), r.queuedBytes()));
             }
         } else if (record instanceof TierRecord.KeepLocalFrom r) {
-            if (r.from().index() > totals.local().index() && r.from().index() <= totals.unarchived().index()) {
+            if (r.from().index() > totals.local().index()
+                    && r.from().index() <= totals.unarchived().index()) {
                 state.head.archive(totals.withLocal(r.from()));
             }
         } else if (record instanceof TierRecord.DropChunks r) {
@@ -30,7 +32,10 @@ final class TierReplay {
 
     private static void drop(TierRecord.DropChunks record, PartitionState state, long timeMs) {
         ArchiveTotals totals = state.head.archive();
-        for (ChunkRow row : rows(totals.removed().lastIndex(), Math.min(record.removeThrough(), totals.dead().lastIndex()), state)) {
+        for (ChunkRow row : rows(
+                totals.removed().lastIndex(),
+                Math.min(record.removeThrough(), totals.dead().lastIndex()),
+                state)) {
             state.overlay.delete(TierLayout.key(row.chunk().firstIndex()));
             totals = totals.withRemoved(row.chunk());
         }

@@ -32,8 +32,12 @@ final class CarryForward {
     private long harvest;
     private int looksLeft;
 
-    CarryForward(BatchReader reader, TimerCounters counters, Consumer<Consumer<LeaderContext>> whileLeading, boolean archived) {
-this.archived = archived;
+    CarryForward(
+            BatchReader reader,
+            TimerCounters counters,
+            Consumer<Consumer<LeaderContext>> whileLeading,
+            boolean archived) {
+        this.archived = archived;
         this.reader = reader;
         this.counters = counters;
         this.whileLeading = whileLeading;
@@ -48,7 +52,9 @@ this.archived = archived;
     }
 
     private void step(LeaderContext leader, long neededIndex, boolean pressed) {
-        CarryPlan plan = archived ? leader.leader().tier().planArchiveCarry(leader.nowMs()) : leader.leader().planCarry(neededIndex, leader.group().logBytes(), pressed, leader.nowMs());
+        CarryPlan plan = archived
+                ? leader.leader().tier().planArchiveCarry(leader.nowMs())
+                : leader.leader().planCarry(neededIndex, leader.group().logBytes(), pressed, leader.nowMs());
         List<Body> bodies = plan.bodies();
         if (bodies.isEmpty()) {
             if (plan.goOnAfter() != null) {
@@ -56,7 +62,10 @@ this.archived = archived;
                 plan.goOnAfter().whenSettled(outcome -> goOn(leader, outcome, neededIndex, pressed));
             } else if (plan.hasMore() && --looksLeft > 0) {
                 busy = true;
-                whileLeading.accept(now -> goOn(leader, Outcome.APPLIED, neededIndex, pressed)); } else if (!archived) { freeLocal(leader); }
+                whileLeading.accept(now -> goOn(leader, Outcome.APPLIED, neededIndex, pressed));
+            } else if (!archived) {
+                freeLocal(leader);
+            }
             return;
         }
         busy = true;
@@ -68,12 +77,13 @@ this.archived = archived;
     }
 
     private void freeLocal(LeaderContext leader) {
- if (leader.leader().tier().decideCatchUp(leader.nowMs()) instanceof Decision.Await<Boolean> step && step.answer()) {
-   step.entry().whenSettled(outcome -> whileLeading.accept(this::freeLocal));
- }
-}
+        if (leader.leader().tier().decideCatchUp(leader.nowMs()) instanceof Decision.Await<Boolean> step
+                && step.answer()) {
+            step.entry().whenSettled(outcome -> whileLeading.accept(this::freeLocal));
+        }
+    }
 
-private void propose(
+    private void propose(
             LeaderContext leader, List<Body> bodies, List<ByteBuffer> batches, long neededIndex, boolean pressed) {
         @Nullable ProposedEntry last = null;
         for (int i = 0; i < bodies.size(); i++) {

@@ -100,7 +100,8 @@ public final class LeaderContext {
         this.inflow = new Inflow(leadsSinceNanos, machine.endOffset());
         this.carryForward =
                 new CarryForward(services.reader(), services.counters().timers(), whileLeading, false);
-        this.archiveCarry = new CarryForward(services.reader(), services.counters().timers(), whileLeading, true);
+        this.archiveCarry =
+                new CarryForward(services.reader(), services.counters().timers(), whileLeading, true);
     }
 
     /** The partition's applied state. */

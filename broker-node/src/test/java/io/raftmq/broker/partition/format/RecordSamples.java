@@ -1,6 +1,4 @@
 package io.raftmq.broker.partition.format;
-import io.raftmq.broker.partition.model.tier.Chunk;
-import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +22,8 @@ import io.raftmq.broker.partition.model.keyed.KeyHash;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
+import io.raftmq.broker.partition.model.tier.ArchiveTotals;
+import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.model.transaction.CheckSchedule;
 import io.raftmq.broker.partition.model.transaction.DecidedBy;
 import io.raftmq.client.wire.BatchTraits;
@@ -72,9 +72,13 @@ public final class RecordSamples {
             new PartitionRecord.PackKeys(),
             new PartitionRecord.EvictGroup(300),
             new PartitionRecord.Seal(),
-new TierRecord.Archived(6, new Chunk(7, 300, 2, 70_000, "ab".repeat(32), new Chunk.Origin("cd".repeat(16), 9)), 500, 60_000),
-new TierRecord.KeepLocalFrom(new ArchiveTotals.Boundary(200, 400, 50_000)),
-new TierRecord.DropChunks(300, 6),
+            new TierRecord.Archived(
+                    6,
+                    new Chunk(7, 300, 2, 70_000, "ab".repeat(32), new Chunk.Origin("cd".repeat(16), 9)),
+                    500,
+                    60_000),
+            new TierRecord.KeepLocalFrom(new ArchiveTotals.Boundary(200, 400, 50_000)),
+            new TierRecord.DropChunks(300, 6),
             new PartitionRecord.CutBatch(
                     new QueueEntry(
                             1_000, 2, 5_000, 26, 300, 3, 1_700_000_000_000L, 1_699_999_999_000L, 1L << 45, 5_000, true),

@@ -10,7 +10,8 @@ package io.raftmq.broker.partition.model.tier;
  * @param removed those whose rows were removed
  */
 public record ArchiveTotals(Boundary unarchived, Boundary local, Prefix added, Prefix dead, Prefix removed) {
-    public static final ArchiveTotals NONE = new ArchiveTotals(Boundary.NONE, Boundary.NONE, Prefix.NONE, Prefix.NONE, Prefix.NONE);
+    public static final ArchiveTotals NONE =
+            new ArchiveTotals(Boundary.NONE, Boundary.NONE, Prefix.NONE, Prefix.NONE, Prefix.NONE);
 
     /** A Raft index, with the offset and the byte count that the queue had reached before that entry. */
     public record Boundary(long index, long offset, long queuedBytes) {
@@ -35,7 +36,8 @@ public record ArchiveTotals(Boundary unarchived, Boundary local, Prefix added, P
     }
 
     public ArchiveTotals withAdded(Chunk chunk, long endOffset, long queuedBytes) {
-        return new ArchiveTotals(new Boundary(chunk.lastIndex() + 1, endOffset, queuedBytes), local, added.plus(chunk), dead, removed);
+        return new ArchiveTotals(
+                new Boundary(chunk.lastIndex() + 1, endOffset, queuedBytes), local, added.plus(chunk), dead, removed);
     }
 
     public ArchiveTotals withLocal(Boundary from) {

@@ -1,4 +1,5 @@
 package io.raftmq.broker.partition.model.tier;
+
 import java.util.HexFormat;
 
 /**
@@ -33,7 +34,8 @@ public record Chunk(long firstIndex, long lastIndex, long lastTerm, long size, S
 
     public Chunk {
         if (firstIndex < 1 || lastIndex < firstIndex || lastIndex == Long.MAX_VALUE || lastTerm < 0 || size < 0) {
-            throw new IllegalArgumentException("invalid chunk: entries " + firstIndex + " to " + lastIndex + ", term " + lastTerm + ", size " + size);
+            throw new IllegalArgumentException("invalid chunk: entries " + firstIndex + " to " + lastIndex + ", term "
+                    + lastTerm + ", size " + size);
         }
         requireHex(sha256, SHA256_BYTES);
     }
@@ -51,7 +53,8 @@ public record Chunk(long firstIndex, long lastIndex, long lastTerm, long size, S
     }
 
     private static void requireHex(String hash, int bytes) {
-        if (hash.length() != 2 * bytes || !hash.chars().allMatch(c -> HexFormat.isHexDigit(c) && !Character.isUpperCase(c))) {
+        if (hash.length() != 2 * bytes
+                || !hash.chars().allMatch(c -> HexFormat.isHexDigit(c) && !Character.isUpperCase(c))) {
             throw new IllegalArgumentException("expected " + 2 * bytes + " lowercase hex digits: " + hash);
         }
     }
