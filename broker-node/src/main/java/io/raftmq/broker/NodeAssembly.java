@@ -1,4 +1,6 @@
 package io.raftmq.broker;
+import io.raftmq.broker.replica.tier.TierService;
+import io.raftmq.broker.replica.archive.TierStore;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
@@ -240,6 +242,7 @@ final class NodeAssembly {
                 network.server()::requestBytes);
         OverrideFeed.start(settings, meta, network.server(), store, disk);
         Partitions partitions = new Partitions();
+        TierStore tier = TierService.store(config, counters.tier(), meta::image, storage.metaForwarder());
         ClusterDisks disks = new ClusterDisks(config.nodeId(), meta::image, System::nanoTime);
         DiskPressure pressure =
                 closing.add(new DiskPressure(disk, disks, store, partitions, network.links(), settings, meta::image));
@@ -263,7 +266,7 @@ final class NodeAssembly {
                 store,
                 storage.self(),
                 config.nodeId(),
-                runtimeServices(network, storage, counters),
+                runtimeServices(network, storage, counters, tier),
                 partitions,
                 new PartitionReports(config.nodeId(), agent::epoch, storage.metaForwarder(), storage.timer()),
                 disk,
@@ -274,7 +277,8 @@ final class NodeAssembly {
                 quarantine,
                 meta::image,
                 agent::epoch));
-        ImageWaits images = new ImageWaits(meta::image);
+        if (tier.isConfigured()) { closing.add(new TierService(config, tier, store, partitions, meta::image, counters.tier())).start(); }
+ImageWaits images = new ImageWaits(meta::image);
         meta.onChange(image -> {
             host.metadataChanged();
             images.update(image);
@@ -306,8 +310,7 @@ final class NodeAssembly {
                         quarantine,
                         store.scrubber(),
                         counters,
-                        quotas,
-                        new SendGate(disk, disks),
+                        tier, quotas, new SendGate(disk, disks),
                         disk::usedPercent,
                         network.server()::openConnections,
                         System::nanoTime),
@@ -319,8 +322,7 @@ final class NodeAssembly {
                         partitions,
                         host,
                         counters,
-                        quotas,
-                        network.access(),
+                        tier, quotas, network.access(),
                         disk,
                         pressure,
                         stats,
@@ -328,7 +330,7 @@ final class NodeAssembly {
                         new FrontEnds(config.rocketMq())));
     }
 
-    private RuntimeServices runtimeServices(Network network, Storage storage, BrokerCounters counters) {
+    private RuntimeServices runtimeServices(Network network, Storage storage, BrokerCounters counters, TierStore tier) {
         MetadataService meta = storage.meta();
         PartitionLoops partitionLoops = closing.add(new PartitionLoops(network.loops()));
         BatchReader reader = closing.add(new BatchReader(NodeSizing.of(config).readers(), counters));
@@ -343,7 +345,8 @@ final class NodeAssembly {
                 storage.store()::medianClockMillis,
                 System::nanoTime,
                 group -> meta.image().settingsOf(group),
-                () -> meta.image().featureLevel());
+                () -> meta.image().featureLevel(),
+                tier);
     }
 
     /** Starts the replicas and the background checks, and serves requests from then on. */

@@ -1,4 +1,5 @@
 package io.raftmq.broker;
+import io.raftmq.broker.replica.archive.TierStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -120,7 +121,8 @@ class ErasureTest {
                 store::medianClockMillis,
                 System::nanoTime,
                 group -> GroupSettings.DEFAULT,
-                () -> FeatureLevel.SUPPORTED);
+                () -> FeatureLevel.SUPPORTED,
+                TierStore.none());
         MetadataForwarder gateway = new MetadataForwarder(
                 meta, links, config.initialNodes(), config.limits().requestTimeout(), timer);
         host = closing.add(new PartitionHost(

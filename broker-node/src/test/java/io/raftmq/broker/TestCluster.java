@@ -111,7 +111,9 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    boolean isRunning(int id) {
+    List<BrokerNode> running() { return List.copyOf(nodes.values()); }
+
+boolean isRunning(int id) {
         return nodes.containsKey(id);
     }
 

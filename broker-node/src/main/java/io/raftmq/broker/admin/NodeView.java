@@ -1,4 +1,5 @@
 package io.raftmq.broker.admin;
+import io.raftmq.broker.replica.archive.TierStore;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
@@ -36,6 +37,7 @@ public record NodeView(
         Partitions partitions,
         PartitionHost host,
         BrokerCounters counters,
+        TierStore tier,
         Quotas quotas,
         Access access,
         DiskWatch disk,

@@ -160,7 +160,9 @@ final class SettingValues {
                 && setting.defaultText()
                         .filter(fallback -> standard(setting, fallback).equals(text))
                         .isPresent();
-        return new LoadedConfig.Value(setting, text, isDefault, sources.getOrDefault(key(setting), ""), key(setting));
+        // A command may contain a secret.
+String shown = setting == Setting.TIER_S3_CREDENTIALS_COMMAND && !isDefault ? "(hidden)" : text;
+return new LoadedConfig.Value(setting, shown, isDefault, sources.getOrDefault(key(setting), ""), key(setting));
     }
 
     private static String standard(Setting setting, String text) {
@@ -197,7 +199,9 @@ final class SettingValues {
         return text.substring(0, text.lastIndexOf(':'));
     }
 
-    List<String> problems() {
+    Map<String, String> environment() { return environment; }
+
+List<String> problems() {
         return problems;
     }
 

@@ -1,4 +1,5 @@
 package io.raftmq.broker.config;
+import io.raftmq.client.objectstore.StoreSettings;
 
 import io.raftmq.client.wire.proto.ConfigEntry;
 import io.raftmq.client.wire.proto.ConfigOrigin;
@@ -60,7 +61,10 @@ public final class StartupValues {
         return values == null ? TrustedProxies.NONE : TrustedProxies.read(values);
     }
 
-    boolean allowsOverrides() {
+    /** Null if {@code tier.store} is not set. */
+public @Nullable StoreSettings tierStore() { return values == null || text(Setting.TIER_STORE).isEmpty() ? null : TierSettings.read(values); }
+
+boolean allowsOverrides() {
         return values == null || values.flag(Setting.CONFIG_OVERRIDES);
     }
 

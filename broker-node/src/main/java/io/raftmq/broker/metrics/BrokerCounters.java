@@ -31,11 +31,14 @@ public final class BrokerCounters {
     private final TimerCounters timers = new TimerCounters();
 
     private final HiddenRefusals refusals = new HiddenRefusals();
-    private final Elections elections = new Elections();
+    private final TierCounters tier = new TierCounters();
+private final Elections elections = new Elections();
     private final LimitSources limits = new LimitSources();
     private final Map<GroupId, PartitionCounters> partitions = new ConcurrentHashMap<>();
 
-    public HiddenRefusals refusals() {
+    public TierCounters tier() { return tier; }
+
+public HiddenRefusals refusals() {
         return refusals;
     }
 

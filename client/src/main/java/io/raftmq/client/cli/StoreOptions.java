@@ -1,4 +1,5 @@
 package io.raftmq.client.cli;
+import io.raftmq.client.objectstore.StoreSettings;
 
 import io.raftmq.client.objectstore.DirectoryStore;
 import io.raftmq.client.objectstore.KeySettings;
@@ -65,22 +66,8 @@ final class StoreOptions {
     private @Nullable String credentialsEndpoint;
 
     ObjectStore open(RootCommand root) throws IOException {
-        if (location.startsWith("s3://")) {
-            if (endpoint == null || endpoint.isEmpty()) {
-                throw new IllegalArgumentException("name the S3 server with --s3-endpoint or AWS_ENDPOINT_URL");
-            }
-            S3Address address = S3Address.of(location, endpoint, addressing);
-            KeySettings keys = new KeySettings(credentials, keysFile, command, credentialsEndpoint);
-            return new S3Store(address, region, keys.open(System.getenv(), region, root.timeout()), root.timeout());
-        } else if (location.isBlank() || location.contains("://")) {
-            throw new IllegalArgumentException(
-                    "the store must be a directory or s3://BUCKET/PREFIX, not '" + location + "'");
-        }
-        if (credentials != null || command != null || credentialsEndpoint != null || !addressing.equals("auto")) {
-            throw new IllegalArgumentException(
-                    "the S3 options need a store like s3://BUCKET/PREFIX, not '" + location + "'");
-        }
-        return new DirectoryStore(Path.of(location));
+KeySettings keys = new KeySettings(credentials, keysFile, command, credentialsEndpoint);
+return new StoreSettings(location, endpoint == null ? "" : endpoint, region, addressing, keys, root.timeout()).open(System.getenv());
     }
 
     /** For commands that only read or delete: a mistyped directory must not pass for an empty store. */

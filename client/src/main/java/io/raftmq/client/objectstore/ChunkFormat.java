@@ -24,10 +24,10 @@ public final class ChunkFormat {
     private static final byte[] MAGIC = "RMQCHK\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION = 1;
     private static final int STATE = 1;
-    private static final int LOG = 2;
+    static final int LOG = 2;
     private static final int OWNER_AT = 16;
     private static final int OWNER_BYTES = 28;
-    private static final int HEADER_BYTES = 56;
+    public static final int HEADER_BYTES = 56;
 
     /** A chunk's bytes, and its entry in the manifest. */
     public record Encoded(BackupChunk chunk, ByteBuffer content) {}
@@ -35,50 +35,60 @@ public final class ChunkFormat {
     private final ByteBuffer owner;
     private final String prefix;
 
-    public ChunkFormat(String clusterId, BackupPoint point) {
+    public ChunkFormat(String clusterId, BackupPoint point) { this(Sha256.shortOf(clusterId), point.getTopicUid(), point.getPartition()); }
+
+/** @param clusterHash {@link Sha256#shortOf} the id of the cluster that wrote the chunks */
+public ChunkFormat(byte[] clusterHash, long topicUid, int partition) {
         owner = ByteBuffer.allocate(OWNER_BYTES)
-                .put(Sha256.shortOf(clusterId))
-                .putLong(point.getTopicUid())
-                .putInt(point.getPartition())
+                .put(clusterHash).putLong(topicUid).putInt(partition)
                 .flip();
-        prefix = PREFIX + point.getTopicUid() + "-" + point.getPartition() + "/";
+        prefix = PREFIX + topicUid + "-" + partition + "/";
     }
 
     public String prefix() {
         return prefix;
     }
 
-    public String key(BackupChunk chunk) {
+    public String key(BackupChunk chunk) { return prefix + name(chunk); }
+
+/** The last part of a chunk's key. */
+public static String name(BackupChunk chunk) {
         String hash = HexFormat.of().formatHex(chunk.getSha256().toByteArray(), 0, 16);
-        return prefix
-                + (chunk.getFirstIndex() == 0
+        return (chunk.getFirstIndex() == 0
                         ? "state-"
                         : "log-" + chunk.getFirstIndex() + "-" + chunk.getLastIndex() + "-")
                 + hash;
     }
 
     public Encoded state(ByteString piece) {
-        ByteBuffer out = header(STATE, 0, 0, piece.size());
+        ByteBuffer out = header(ByteBuffer.allocate(HEADER_BYTES + piece.size()), STATE, 0, 0);
         piece.copyTo(out);
         return encoded(out, BackupChunk.newBuilder());
     }
 
     /** @param entries consecutive, at least one */
     public Encoded log(List<BackupEntry> entries) {
-        BackupEntry last = entries.get(entries.size() - 1);
-        int bytes = entries.stream().mapToInt(ChunkFormat::size).sum();
-        ByteBuffer out = header(LOG, entries.get(0).index(), entries.size(), bytes);
-        int offsets = out.capacity() - Integer.BYTES * entries.size();
-        for (BackupEntry entry : entries) {
-            out.putInt(offsets, out.position()).put(entry.encode());
-            offsets += Integer.BYTES;
-        }
-        return encoded(
-                out,
-                BackupChunk.newBuilder()
-                        .setFirstIndex(entries.get(0).index())
-                        .setLastIndex(last.index())
-                        .setLastTerm(last.term()));
+ChunkWriter writer = new ChunkWriter(HEADER_BYTES + entries.stream().mapToInt(ChunkFormat::size).sum());
+entries.forEach(writer::add);
+return writer.finish(this); }
+
+/** Where the table of offsets begins in a chunk of {@code count} entries. It ends with the chunk. */
+public static int offsetsAt(long size, long count) { return Math.toIntExact(size - Integer.BYTES * count); }
+
+/**
+ * Decodes a table of offsets: where each entry begins, and then where the last one ends.
+ *
+ * @throws MalformedException if they cannot be those of a chunk of that size
+ */
+public static int[] offsets(byte[] table, long size, int count) {
+if (table.length != (long) Integer.BYTES * count) { throw new MalformedException("its table of offsets is truncated"); }
+int[] offsets = new int[count + 1];
+ByteBuffer.wrap(table).asIntBuffer().get(offsets, 0, count);
+offsets[count] = offsetsAt(size, count);
+for (int i = 0; i < count; i++) {
+long payload = (long) offsets[i + 1] - offsets[i] - BackupEntry.HEADER_BYTES;
+if (offsets[0] != HEADER_BYTES || payload < 0 || payload > BackupEntry.MAX_PAYLOAD_BYTES) { throw new MalformedException("its table of offsets is corrupt"); } }
+return offsets;
     }
 
     /** What an entry adds to a chunk. */
@@ -138,8 +148,7 @@ public final class ChunkFormat {
         return entries.position(from).slice();
     }
 
-    private ByteBuffer header(int kind, long firstIndex, int count, int bodyBytes) {
-        return ByteBuffer.allocate(HEADER_BYTES + bodyBytes)
+    ByteBuffer header(ByteBuffer out, int kind, long firstIndex, int count) { return out
                 .put(MAGIC)
                 .putInt(VERSION)
                 .putInt(kind)
@@ -148,9 +157,9 @@ public final class ChunkFormat {
                 .putInt(count);
     }
 
-    private static Encoded encoded(ByteBuffer out, BackupChunk.Builder chunk) {
-        chunk.setSize(out.capacity()).setSha256(ByteString.copyFrom(Sha256.of(out.array(), out.capacity())));
-        return new Encoded(chunk.build(), out.clear());
+    static Encoded encoded(ByteBuffer out, BackupChunk.Builder chunk) {
+        chunk.setSize(out.position()).setSha256(ByteString.copyFrom(Sha256.of(out.array(), out.position())));
+        return new Encoded(chunk.build(), out.flip());
     }
 
     private BadBackupException bad(BackupChunk chunk, String problem) {

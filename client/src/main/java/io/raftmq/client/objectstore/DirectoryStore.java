@@ -41,7 +41,10 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     @Override
-    public void put(String key, byte[] content) throws IOException {
+    public void put(String key, byte[] content) throws IOException { put(key, content, content.length); }
+
+@Override
+public void put(String key, byte[] content, int length) throws IOException {
         Path file = root.resolve(key);
         Path directory = Objects.requireNonNull(file.getParent());
         try {
@@ -49,8 +52,8 @@ public final class DirectoryStore implements ObjectStore {
             Path temporary = Files.createTempFile(directory, file.getFileName() + "-", ".tmp"); // mode 600
             try {
                 try (FileChannel out = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                    for (int at = 0; at < content.length; ) {
-                        at += out.write(ByteBuffer.wrap(content, at, Math.min(WRITE_BYTES, content.length - at)));
+                    for (int at = 0; at < length; ) {
+                        at += out.write(ByteBuffer.wrap(content, at, Math.min(WRITE_BYTES, length - at)));
                     }
                     out.force(true);
                 }

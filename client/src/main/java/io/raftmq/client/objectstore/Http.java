@@ -1,4 +1,5 @@
 package io.raftmq.client.objectstore;
+import java.io.ByteArrayInputStream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -36,7 +37,7 @@ final class Http {
     private static final int MAX_ERROR_BYTES = 4_096;
     private static final Pattern ERROR_CODE = Pattern.compile("<Code>(\\w{1,100})</Code>");
     private static final Set<String> TRANSIENT_CODES =
-            Set.of("RequestTimeout", "IncompleteBody", "OperationAborted", "Throttling", "IDPCommunicationError");
+            Set.of("RequestTimeout", "IncompleteBody", "BadDigest", "OperationAborted", "Throttling", "IDPCommunicationError");
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Response(int status, byte[] body) {
@@ -87,7 +88,7 @@ final class Http {
                         method,
                         content.length == 0
                                 ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofByteArray(content));
+                                : body(content));
         for (Map.Entry<String, String> header : headers.entrySet()) {
             if (header.getValue().chars().anyMatch(c -> c < ' ' || c > '~')) { // the JDK's message would show the value
                 throw new IOException("the value for the header " + header.getKey() + " has an invalid character");
@@ -118,7 +119,11 @@ final class Http {
         }
     }
 
-    private <T> T await(CompletableFuture<T> pending, AtomicLong transferred)
+    /** The JDK's publisher for an array would first copy all of it. */
+private static HttpRequest.BodyPublisher body(byte[] content) {
+return HttpRequest.BodyPublishers.fromPublisher(HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(content)), content.length); }
+
+private <T> T await(CompletableFuture<T> pending, AtomicLong transferred)
             throws ExecutionException, InterruptedException, TransientException {
         for (long waitedMs = 0; ; ) {
             long allowedMs = timeout.toMillis() + transferred.get() / MIN_BYTES_PER_MS;

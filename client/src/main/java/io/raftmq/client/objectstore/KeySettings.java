@@ -25,15 +25,8 @@ public record KeySettings(
 
     /** Checks the settings. Asks no server, and runs no command. */
     public KeySource open(Map<String, String> environment, String region, Duration timeout) throws IOException {
-        String name = source != null ? source : file != null ? "file" : command != null ? "command" : "env";
-        require(name.equals("file") == (file != null), "--s3-credentials file and --s3-keys-file go together");
-        require(
-                name.equals("command") == (command != null),
-                "--s3-credentials command and --s3-credentials-command go together");
-        boolean local = name.equals("env") || name.equals("file");
-        require(
-                endpoint == null || (!local && command == null),
-                "--s3-credentials-endpoint needs --s3-credentials web-identity, container or instance");
+String name = checkedSource();
+boolean local = isLocal(name);
         RoleKeys roles = new RoleKeys(environment, endpoint, timeout);
         KeySource keys = switch (name) {
             case "env" ->
@@ -45,10 +38,8 @@ public record KeySettings(
             case "web-identity" -> roles.webIdentity(region);
             case "container" -> roles.container();
             case "instance" -> roles.instance();
-            case "command" -> new CommandKeys(Objects.requireNonNull(command), timeout);
-            default ->
-                throw new IllegalArgumentException(
-                        "--s3-credentials must be env, file, web-identity, container, instance or command");
+            default -> new CommandKeys(Objects.requireNonNull(command), timeout);
+            
         };
         KeySource cached = new CachedKeys(name, keys, local ? Duration.ZERO : MAX_AGE, Instant::now);
         if (local) {
@@ -56,6 +47,21 @@ public record KeySettings(
         }
         return cached;
     }
+
+String checkedSource() {
+        String name = source != null ? source : file != null ? "file" : command != null ? "command" : "env";
+        require(name.equals("file") == (file != null), "--s3-credentials file and --s3-keys-file go together");
+        require(
+                name.equals("command") == (command != null),
+                "--s3-credentials command and --s3-credentials-command go together");
+        
+        require(
+                endpoint == null || (!isLocal(name) && command == null),
+                "--s3-credentials-endpoint needs --s3-credentials web-identity, container or instance");
+require(name.matches("env|file|web-identity|container|instance|command"), "--s3-credentials must be env, file, web-identity, container, instance or command");
+return name; }
+
+private static boolean isLocal(String source) { return source.equals("env") || source.equals("file"); }
 
     private static void require(boolean holds, String otherwise) {
         if (!holds) {

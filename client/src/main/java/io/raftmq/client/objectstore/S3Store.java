@@ -1,4 +1,7 @@
 package io.raftmq.client.objectstore;
+import java.security.NoSuchAlgorithmException;
+import java.security.MessageDigest;
+import java.util.Base64;
 
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.Credentials;
@@ -51,11 +54,11 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public void put(String key, byte[] content) throws IOException {
-        retried(
-                "write " + key,
+        String checksum = md5(content);
+retried("write " + key,
                 () -> send(
                                 address.path(key),
-                                request -> request.method(HttpMethod.PUT).requestBody(content),
+                                request -> request.method(HttpMethod.PUT).header("Content-MD5", checksum).requestBody(content),
                                 0)
                         .requireOk());
     }
@@ -127,7 +130,12 @@ public final class S3Store implements ObjectStore {
         }
     }
 
-    private static boolean isAbsent(Http.Response response) {
+    /** Not every S3 server checks a body against the SHA-256 in its signature. */
+private static String md5(byte[] content) throws IOException {
+try { return Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(content)); }
+catch (NoSuchAlgorithmException e) { throw new IOException("this JVM does not provide MD5, which S3 uses as a checksum", e); } }
+
+private static boolean isAbsent(Http.Response response) {
         return response.status() == 404 && !response.code().equals("NoSuchBucket");
     }
 

@@ -1,4 +1,5 @@
 package io.raftmq.client.wire;
+import io.raftmq.client.wire.proto.TierMarker;
 
 import static io.raftmq.client.wire.ApiKey.Destination.METADATA_LEADER;
 import static io.raftmq.client.wire.ApiKey.Destination.NODE;
@@ -378,7 +379,8 @@ public final class ApiKey<Q extends Message, A extends Message> {
     public static final ApiKey<RecoverRequest, RecoverResponse> RECOVER = api(106, NODE, INTERNAL, ONCE);
     public static final ApiKey<RestoreReplicaRequest, RestoreReplicaResponse> RESTORE_REPLICA =
             api(108, NODE, DATA, ONCE);
-    public static final ApiKey<DiskStatus, DiskStatus> DISK_STATUS = api(200, NODE, INTERNAL, REPEATABLE);
+    public static final ApiKey<TierMarker, TierMarker> MARK_TIER = api(210, METADATA_LEADER, INTERNAL, REPEATABLE);
+public static final ApiKey<DiskStatus, DiskStatus> DISK_STATUS = api(200, NODE, INTERNAL, REPEATABLE);
     public static final ApiKey<RestoreSurveyRequest, RestoreSurvey> RESTORE_SURVEY = api(208, NODE, DATA, REPEATABLE);
     public static final ApiKey<RestorePartition, RestorePrepareResponse> RESTORE_PREPARE = api(209, NODE, DATA, ONCE);
     public static final ApiKey<AdoptRequest, AdoptResponse> ADOPT = api(240, PARTITION_LEADER, DATA, REPEATABLE);

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param nextProducerId the id the next producer gets
  * @param subscriptionFloor the highest subscription version of any deleted group; a group of the same name starts above
  * @param formerIds its ids before recoveries, oldest first
+ * @param tierMarker the key of the object that identifies the store for tiered storage; empty until a node has written it
  */
 public record Cluster(
         long index,
@@ -26,12 +27,13 @@ public record Cluster(
         long nextTopicUid,
         long nextProducerId,
         long subscriptionFloor,
-        List<String> formerIds) {
+        List<String> formerIds,
+String tierMarker) {
     /** Adds the current id to the former ones. */
     public Cluster retiringId() {
         List<String> ids = Stream.concat(formerIds.stream(), Stream.of(id)).toList();
         return new Cluster(
-                index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, ids);
+                index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, ids, tierMarker);
     }
 
     public Cluster withIndex(long value) {
@@ -44,7 +46,7 @@ public record Cluster(
                 nextTopicUid,
                 nextProducerId,
                 subscriptionFloor,
-                formerIds);
+                formerIds, tierMarker);
     }
 
     public Cluster withId(String value) {
@@ -57,36 +59,38 @@ public record Cluster(
                 nextTopicUid,
                 nextProducerId,
                 subscriptionFloor,
-                formerIds);
+                formerIds, tierMarker);
     }
 
     public Cluster withFeatureLevel(int value) {
         return new Cluster(
-                index, id, value, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
+                index, id, value, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds, tierMarker);
     }
 
     public Cluster withSettings(ClusterSettings value) {
         return new Cluster(
-                index, id, featureLevel, value, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
+                index, id, featureLevel, value, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds, tierMarker);
     }
 
     public Cluster withMetaGroup(Membership value) {
         return new Cluster(
-                index, id, featureLevel, settings, value, nextTopicUid, nextProducerId, subscriptionFloor, formerIds);
+                index, id, featureLevel, settings, value, nextTopicUid, nextProducerId, subscriptionFloor, formerIds, tierMarker);
     }
 
     public Cluster withNextTopicUid(long value) {
         return new Cluster(
-                index, id, featureLevel, settings, metaGroup, value, nextProducerId, subscriptionFloor, formerIds);
+                index, id, featureLevel, settings, metaGroup, value, nextProducerId, subscriptionFloor, formerIds, tierMarker);
     }
 
     public Cluster withNextProducerId(long value) {
         return new Cluster(
-                index, id, featureLevel, settings, metaGroup, nextTopicUid, value, subscriptionFloor, formerIds);
+                index, id, featureLevel, settings, metaGroup, nextTopicUid, value, subscriptionFloor, formerIds, tierMarker);
     }
 
     public Cluster withSubscriptionFloor(long value) {
         return new Cluster(
-                index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, value, formerIds);
+                index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, value, formerIds, tierMarker);
     }
+
+public Cluster withTierMarker(String value) { return new Cluster(index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds, value); }
 }

@@ -72,7 +72,7 @@ public record MetadataImage(
 
     /** Before the first entry. */
     public static final MetadataImage EMPTY = new MetadataImage(
-            new Cluster(0, "", 1, ClusterSettings.DEFAULT, new Membership(Set.of(), Set.of()), 1, 1, 0, List.of()),
+            new Cluster(0, "", 1, ClusterSettings.DEFAULT, new Membership(Set.of(), Set.of()), 1, 1, 0, List.of(), ""),
             PersistentMap.empty(),
             PersistentMap.empty(),
             PersistentMap.empty(),

@@ -31,7 +31,8 @@ public final class RecordLevels {
                     QUOTA_DELETED -> FeatureLevel.FIRST;
             case USER_CHANGED, USER_DELETED -> FeatureLevel.USERS;
             case NODE_LIMIT_DECLARED -> FeatureLevel.INTEGRITY;
-            case NUMBERS_SKIPPED -> FeatureLevel.RECOVERY;
+            case TIER_MARKED -> FeatureLevel.TIER;
+case NUMBERS_SKIPPED -> FeatureLevel.RECOVERY;
             case TOPIC_RESTORED -> FeatureLevel.BACKUP;
             case PARTITION_RESTORE_CHANGED -> FeatureLevel.LOSSLESS_RESTORE;
             case OVERRIDE_CHANGED, MOVES_QUEUED -> FeatureLevel.LIVE_CHANGES;

@@ -1,4 +1,6 @@
 package io.raftmq.meta.state;
+import io.raftmq.meta.record.FeatureLevel;
+import io.raftmq.client.wire.proto.TierMarker;
 
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterClusterRequest;
@@ -57,7 +59,15 @@ final class ClusterRules {
                 InitProducerResponse.newBuilder().setProducerId(id).build());
     }
 
-    private MetaRecord raise(int level, MetadataImage image) {
+    /** The first marker stays. */
+Decision markTier(TierMarker request, MetadataImage image) {
+Bounds.check(request.getKey().matches("(marker/[0-9a-f-]{36})?"), "the key is not that of a marker");
+if (image.featureLevel() < FeatureLevel.TIER) { throw new MetaException(ErrorCode.FEATURE_LEVEL, "tiered storage needs feature level " + FeatureLevel.TIER); }
+boolean first = image.cluster().tierMarker().isEmpty() && !request.getKey().isEmpty();
+return new Decision(first ? List.of(MetaRecord.newBuilder().setTierMarked(request.getKey()).build()) : List.of(),
+after -> TierMarker.newBuilder().setKey(after.cluster().tierMarker()).build()); }
+
+private MetaRecord raise(int level, MetadataImage image) {
         if (level < image.featureLevel()) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,

@@ -1,4 +1,5 @@
 package io.raftmq.store.raft;
+import java.util.function.Predicate;
 
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.commitlog.api.GroupLog;
@@ -70,7 +71,12 @@ public final class ReplicaExport implements AutoCloseable {
         }
     }
 
-    /** Keeps the entries from {@code index} on for that long. A trim that has already begun is not stopped. */
+    /**
+ * Passes entries to {@code sink} in order, until it returns false. A payload is valid only during that call. Throws as {@link #read}.
+ */
+public void readRange(long first, long last, Predicate<LogRecord> sink) { new SequentialRead(log, this::read, sink).run(first, last); }
+
+/** Keeps the entries from {@code index} on for that long. A trim that has already begun is not stopped. */
     public void hold(long index, Duration time) {
         holds.hold(this, index, time);
     }

@@ -133,6 +133,7 @@ final class PartitionReplica {
             return; // a snapshot that holds them overtook them
         }
         long logStart = machine.logStartOffset();
+long localFrom = machine.archive().localFrom();
         StateBatch batch = from.state().newBatch();
         try {
             for (CommittedEntry entry : entries) {
@@ -146,7 +147,7 @@ final class PartitionReplica {
             batch.close();
             throw e;
         }
-        Runnable applied = () -> applied(last.index(), from, machine.logStartOffset() > logStart);
+        Runnable applied = () -> applied(last.index(), from, machine.logStartOffset() > logStart || machine.archive().localFrom() > localFrom);
         if (batch.commitAtOnce(last.index(), last.term())) {
             applied.run();
         } else {
@@ -268,10 +269,9 @@ final class PartitionReplica {
 
     /** Lets go of the log that the state refers to no more. Cheap when there is none. */
     private void cutLog(RaftGroup in) {
-        SpareEntries spare = machine.spareEntries();
-
-        if (spare.pinnedFirst() > in.firstIndex()) {
-            in.trim(spare.pinnedFirst());
+        // Until this node has seen the cluster's store, the archive may be on another node's disk only.
+long firstKept = services.tier().isVerified() ? machine.localRaftIndex() : machine.trimmableRaftIndex();
+if (firstKept > in.firstIndex()) { in.trim(firstKept);
         }
     }
 

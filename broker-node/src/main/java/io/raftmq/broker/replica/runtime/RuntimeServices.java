@@ -1,4 +1,5 @@
 package io.raftmq.broker.replica.runtime;
+import io.raftmq.broker.replica.archive.TierStore;
 
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
@@ -39,4 +40,5 @@ public record RuntimeServices(
         ToLongBiFunction<Set<PeerAddress>, Long> votersTimeMs,
         LongSupplier monotonicNanos,
         Function<String, GroupSettings> groupSettings,
-        IntSupplier featureLevel) {}
+        IntSupplier featureLevel,
+        TierStore tier) {}

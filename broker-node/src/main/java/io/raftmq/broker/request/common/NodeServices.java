@@ -1,4 +1,5 @@
 package io.raftmq.broker.request.common;
+import io.raftmq.broker.replica.archive.TierStore;
 
 import io.raftmq.broker.cluster.ImageWaits;
 import io.raftmq.broker.cluster.MetadataForwarder;
@@ -27,6 +28,7 @@ public record NodeServices(
         Quarantine quarantine,
         Scrubber scrubber,
         BrokerCounters counters,
+        TierStore tier,
         Quotas quotas,
         SendGate sendGate,
         IntSupplier diskUsedPercent,

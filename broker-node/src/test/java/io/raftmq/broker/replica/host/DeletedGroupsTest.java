@@ -1,4 +1,5 @@
 package io.raftmq.broker.replica.host;
+import io.raftmq.broker.replica.archive.TierStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -64,7 +65,8 @@ class DeletedGroupsTest {
                 (voters, near) -> System.currentTimeMillis(),
                 System::nanoTime,
                 group -> GroupSettings.DEFAULT,
-                () -> FeatureLevel.SUPPORTED);
+                () -> FeatureLevel.SUPPORTED,
+                TierStore.none());
         runtime = new PartitionRuntime(new GroupId(1, 0), services, new PartitionEvents() {
             @Override
             public void changed(GroupId id) {}

@@ -1,4 +1,5 @@
 package io.raftmq.broker.replica.runtime;
+import io.raftmq.broker.replica.archive.TierStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -81,7 +82,8 @@ class PartitionRuntimeTest {
                 (voters, near) -> voters.equals(Set.of(FakeGroup.SELF)) ? votersTimeMs : 0,
                 () -> stoppedNanos == 0 ? System.nanoTime() : stoppedNanos,
                 group -> GroupSettings.DEFAULT,
-                () -> FeatureLevel.SUPPORTED);
+                () -> FeatureLevel.SUPPORTED,
+                TierStore.none());
         runtime = new PartitionRuntime(new GroupId(1, 0), services, new PartitionEvents() {
             @Override
             public void changed(GroupId id) {}

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.ObjIntConsumer;
 
 /**
- * One read of many small entries of a group. All ranges of a segment are announced to the kernel before the first is read, so the
+ * One read of many small data entries of a group. All ranges of a segment are announced to the kernel before the first is read, so the
  * disk serves them in parallel. An entry that cannot be read this way is skipped: {@link RecordReader#slice} reports the reason.
  */
 final class GatheredRead {
@@ -150,7 +150,7 @@ final class GatheredRead {
         Spot spot = wanted.spot;
         int at = (int) (spot.offset() - bufferOffset);
         ByteBuffer payload = buffer.slice(at + RecordHeader.BYTES, spot.length());
-        if (spot.isIntact(buffer.slice(at, RecordHeader.BYTES), payload)) {
+        if (spot.isIntactData(buffer.slice(at, RecordHeader.BYTES), payload)) {
             if (spot.length() >= SLICE_FROM) {
                 checked.add(spot.position());
             }

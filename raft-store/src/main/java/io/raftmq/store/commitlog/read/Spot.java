@@ -1,4 +1,5 @@
 package io.raftmq.store.commitlog.read;
+import io.raftmq.store.commitlog.api.LogRecord;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -43,7 +44,10 @@ record Spot(GroupId group, EntryPlace entry, long offset, int length) {
         return header != null && KindCode.kind(header.kind()) != null && header.payloadCrc() == Checksums.of(payload);
     }
 
-    Segment segment() {
+    boolean isIntactData(ByteBuffer headerBytes, ByteBuffer payload) { RecordHeader header = headerIn(headerBytes);
+return header != null && KindCode.kind(header.kind()) == LogRecord.Kind.DATA && header.payloadCrc() == Checksums.of(payload); }
+
+Segment segment() {
         return entry.segment();
     }
 
