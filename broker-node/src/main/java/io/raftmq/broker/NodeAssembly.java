@@ -1,6 +1,4 @@
 package io.raftmq.broker;
-import io.raftmq.broker.replica.tier.TierService;
-import io.raftmq.broker.replica.archive.TierStore;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.access.Access;
@@ -38,6 +36,7 @@ import io.raftmq.broker.net.Serving;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.broker.partition.model.HeldLimits;
 import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.disk.ClusterDisks;
 import io.raftmq.broker.replica.disk.DiskPressure;
 import io.raftmq.broker.replica.disk.SendGate;
@@ -50,6 +49,7 @@ import io.raftmq.broker.replica.read.BatchReader;
 import io.raftmq.broker.replica.runtime.PartitionLoops;
 import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.broker.replica.runtime.RuntimeServices;
+import io.raftmq.broker.replica.tier.TierService;
 import io.raftmq.broker.request.Dispatcher;
 import io.raftmq.broker.request.Handlers;
 import io.raftmq.broker.request.NamedListener;
@@ -277,8 +277,11 @@ final class NodeAssembly {
                 quarantine,
                 meta::image,
                 agent::epoch));
-        if (tier.isConfigured()) { closing.add(new TierService(config, tier, store, partitions, meta::image, counters.tier())).start(); }
-ImageWaits images = new ImageWaits(meta::image);
+        if (tier.isConfigured()) {
+            closing.add(new TierService(config, tier, store, partitions, meta::image, counters.tier()))
+                    .start();
+        }
+        ImageWaits images = new ImageWaits(meta::image);
         meta.onChange(image -> {
             host.metadataChanged();
             images.update(image);
@@ -310,7 +313,9 @@ ImageWaits images = new ImageWaits(meta::image);
                         quarantine,
                         store.scrubber(),
                         counters,
-                        tier, quotas, new SendGate(disk, disks),
+                        tier,
+                        quotas,
+                        new SendGate(disk, disks),
                         disk::usedPercent,
                         network.server()::openConnections,
                         System::nanoTime),
@@ -322,7 +327,9 @@ ImageWaits images = new ImageWaits(meta::image);
                         partitions,
                         host,
                         counters,
-                        tier, quotas, network.access(),
+                        tier,
+                        quotas,
+                        network.access(),
                         disk,
                         pressure,
                         stats,

@@ -1,5 +1,4 @@
 package io.raftmq.broker;
-import io.raftmq.broker.replica.archive.TierStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.broker.replica.host.FileSystemSpace;
 import io.raftmq.broker.replica.host.PartitionHost;

@@ -111,9 +111,11 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    List<BrokerNode> running() { return List.copyOf(nodes.values()); }
+    List<BrokerNode> running() {
+        return List.copyOf(nodes.values());
+    }
 
-boolean isRunning(int id) {
+    boolean isRunning(int id) {
         return nodes.containsKey(id);
     }
 

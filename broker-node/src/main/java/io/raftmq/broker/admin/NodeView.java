@@ -1,5 +1,4 @@
 package io.raftmq.broker.admin;
-import io.raftmq.broker.replica.archive.TierStore;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
@@ -7,6 +6,7 @@ import io.raftmq.broker.gateway.FrontEnds;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.monitor.stats.Stats;
 import io.raftmq.broker.net.WireServer;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.disk.DiskPressure;
 import io.raftmq.broker.replica.host.Availability;
 import io.raftmq.broker.replica.host.DiskWatch;

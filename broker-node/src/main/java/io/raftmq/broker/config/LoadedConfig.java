@@ -86,7 +86,7 @@ public record LoadedConfig(
             values.oneOf(Setting.LOG_LEVEL, LiveKeys.LEVELS);
         }
         values.checkKinds();
-TierSettings.check(values);
+        TierSettings.check(values);
         List<String> problems = new ArrayList<>(fileProblems);
         problems.addAll(values.problems());
         if (!problems.isEmpty()) {

@@ -161,8 +161,8 @@ final class SettingValues {
                         .filter(fallback -> standard(setting, fallback).equals(text))
                         .isPresent();
         // A command may contain a secret.
-String shown = setting == Setting.TIER_S3_CREDENTIALS_COMMAND && !isDefault ? "(hidden)" : text;
-return new LoadedConfig.Value(setting, shown, isDefault, sources.getOrDefault(key(setting), ""), key(setting));
+        String shown = setting == Setting.TIER_S3_CREDENTIALS_COMMAND && !isDefault ? "(hidden)" : text;
+        return new LoadedConfig.Value(setting, shown, isDefault, sources.getOrDefault(key(setting), ""), key(setting));
     }
 
     private static String standard(Setting setting, String text) {
@@ -199,9 +199,11 @@ return new LoadedConfig.Value(setting, shown, isDefault, sources.getOrDefault(ke
         return text.substring(0, text.lastIndexOf(':'));
     }
 
-    Map<String, String> environment() { return environment; }
+    Map<String, String> environment() {
+        return environment;
+    }
 
-List<String> problems() {
+    List<String> problems() {
         return problems;
     }
 

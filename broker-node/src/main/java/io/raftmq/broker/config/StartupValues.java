@@ -1,6 +1,6 @@
 package io.raftmq.broker.config;
-import io.raftmq.client.objectstore.StoreSettings;
 
+import io.raftmq.client.objectstore.StoreSettings;
 import io.raftmq.client.wire.proto.ConfigEntry;
 import io.raftmq.client.wire.proto.ConfigOrigin;
 import java.util.LinkedHashMap;
@@ -62,9 +62,11 @@ public final class StartupValues {
     }
 
     /** Null if {@code tier.store} is not set. */
-public @Nullable StoreSettings tierStore() { return values == null || text(Setting.TIER_STORE).isEmpty() ? null : TierSettings.read(values); }
+    public @Nullable StoreSettings tierStore() {
+        return values == null || text(Setting.TIER_STORE).isEmpty() ? null : TierSettings.read(values);
+    }
 
-boolean allowsOverrides() {
+    boolean allowsOverrides() {
         return values == null || values.flag(Setting.CONFIG_OVERRIDES);
     }
 

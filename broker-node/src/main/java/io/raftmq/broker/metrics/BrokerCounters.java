@@ -32,13 +32,15 @@ public final class BrokerCounters {
 
     private final HiddenRefusals refusals = new HiddenRefusals();
     private final TierCounters tier = new TierCounters();
-private final Elections elections = new Elections();
+    private final Elections elections = new Elections();
     private final LimitSources limits = new LimitSources();
     private final Map<GroupId, PartitionCounters> partitions = new ConcurrentHashMap<>();
 
-    public TierCounters tier() { return tier; }
+    public TierCounters tier() {
+        return tier;
+    }
 
-public HiddenRefusals refusals() {
+    public HiddenRefusals refusals() {
         return refusals;
     }
 

@@ -115,6 +115,10 @@ final class ArchitectureTest {
             "config..");
 
     @ArchTest
+    static final ArchRule REPLICA_LAYERS =
+            layers("broker.replica.", "tier", "disk", "host", "runtime", "read", "archive");
+
+    @ArchTest
     static final ArchRule NOTHING_USES_THE_NODES_ASSEMBLY = forbid("broker.*..", "broker");
 
     @ArchTest

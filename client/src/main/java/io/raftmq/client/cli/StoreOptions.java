@@ -1,11 +1,9 @@
 package io.raftmq.client.cli;
-import io.raftmq.client.objectstore.StoreSettings;
 
 import io.raftmq.client.objectstore.DirectoryStore;
 import io.raftmq.client.objectstore.KeySettings;
 import io.raftmq.client.objectstore.ObjectStore;
-import io.raftmq.client.objectstore.S3Address;
-import io.raftmq.client.objectstore.S3Store;
+import io.raftmq.client.objectstore.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,8 +64,9 @@ final class StoreOptions {
     private @Nullable String credentialsEndpoint;
 
     ObjectStore open(RootCommand root) throws IOException {
-KeySettings keys = new KeySettings(credentials, keysFile, command, credentialsEndpoint);
-return new StoreSettings(location, endpoint == null ? "" : endpoint, region, addressing, keys, root.timeout()).open(System.getenv());
+        KeySettings keys = new KeySettings(credentials, keysFile, command, credentialsEndpoint);
+        return new StoreSettings(location, endpoint == null ? "" : endpoint, region, addressing, keys, root.timeout())
+                .open(System.getenv());
     }
 
     /** For commands that only read or delete: a mistyped directory must not pass for an empty store. */

@@ -35,12 +35,16 @@ public final class ChunkFormat {
     private final ByteBuffer owner;
     private final String prefix;
 
-    public ChunkFormat(String clusterId, BackupPoint point) { this(Sha256.shortOf(clusterId), point.getTopicUid(), point.getPartition()); }
+    public ChunkFormat(String clusterId, BackupPoint point) {
+        this(Sha256.shortOf(clusterId), point.getTopicUid(), point.getPartition());
+    }
 
-/** @param clusterHash {@link Sha256#shortOf} the id of the cluster that wrote the chunks */
-public ChunkFormat(byte[] clusterHash, long topicUid, int partition) {
+    /** @param clusterHash {@link Sha256#shortOf} the id of the cluster that wrote the chunks */
+    public ChunkFormat(byte[] clusterHash, long topicUid, int partition) {
         owner = ByteBuffer.allocate(OWNER_BYTES)
-                .put(clusterHash).putLong(topicUid).putInt(partition)
+                .put(clusterHash)
+                .putLong(topicUid)
+                .putInt(partition)
                 .flip();
         prefix = PREFIX + topicUid + "-" + partition + "/";
     }
@@ -49,10 +53,12 @@ public ChunkFormat(byte[] clusterHash, long topicUid, int partition) {
         return prefix;
     }
 
-    public String key(BackupChunk chunk) { return prefix + name(chunk); }
+    public String key(BackupChunk chunk) {
+        return prefix + name(chunk);
+    }
 
-/** The last part of a chunk's key. */
-public static String name(BackupChunk chunk) {
+    /** The last part of a chunk's key. */
+    public static String name(BackupChunk chunk) {
         String hash = HexFormat.of().formatHex(chunk.getSha256().toByteArray(), 0, 16);
         return (chunk.getFirstIndex() == 0
                         ? "state-"
@@ -68,27 +74,36 @@ public static String name(BackupChunk chunk) {
 
     /** @param entries consecutive, at least one */
     public Encoded log(List<BackupEntry> entries) {
-ChunkWriter writer = new ChunkWriter(HEADER_BYTES + entries.stream().mapToInt(ChunkFormat::size).sum());
-entries.forEach(writer::add);
-return writer.finish(this); }
+        ChunkWriter writer = new ChunkWriter(
+                HEADER_BYTES + entries.stream().mapToInt(ChunkFormat::size).sum());
+        entries.forEach(writer::add);
+        return writer.finish(this);
+    }
 
-/** Where the table of offsets begins in a chunk of {@code count} entries. It ends with the chunk. */
-public static int offsetsAt(long size, long count) { return Math.toIntExact(size - Integer.BYTES * count); }
+    /** Where the table of offsets begins in a chunk of {@code count} entries. It ends with the chunk. */
+    public static int offsetsAt(long size, long count) {
+        return Math.toIntExact(size - Integer.BYTES * count);
+    }
 
-/**
- * Decodes a table of offsets: where each entry begins, and then where the last one ends.
- *
- * @throws MalformedException if they cannot be those of a chunk of that size
- */
-public static int[] offsets(byte[] table, long size, int count) {
-if (table.length != (long) Integer.BYTES * count) { throw new MalformedException("its table of offsets is truncated"); }
-int[] offsets = new int[count + 1];
-ByteBuffer.wrap(table).asIntBuffer().get(offsets, 0, count);
-offsets[count] = offsetsAt(size, count);
-for (int i = 0; i < count; i++) {
-long payload = (long) offsets[i + 1] - offsets[i] - BackupEntry.HEADER_BYTES;
-if (offsets[0] != HEADER_BYTES || payload < 0 || payload > BackupEntry.MAX_PAYLOAD_BYTES) { throw new MalformedException("its table of offsets is corrupt"); } }
-return offsets;
+    /**
+     * Decodes a table of offsets: where each entry begins, and then where the last one ends.
+     *
+     * @throws MalformedException if they cannot be those of a chunk of that size
+     */
+    public static int[] offsets(byte[] table, long size, int count) {
+        if (table.length != (long) Integer.BYTES * count) {
+            throw new MalformedException("its table of offsets is truncated");
+        }
+        int[] offsets = new int[count + 1];
+        ByteBuffer.wrap(table).asIntBuffer().get(offsets, 0, count);
+        offsets[count] = offsetsAt(size, count);
+        for (int i = 0; i < count; i++) {
+            long payload = (long) offsets[i + 1] - offsets[i] - BackupEntry.HEADER_BYTES;
+            if (offsets[0] != HEADER_BYTES || payload < 0 || payload > BackupEntry.MAX_PAYLOAD_BYTES) {
+                throw new MalformedException("its table of offsets is corrupt");
+            }
+        }
+        return offsets;
     }
 
     /** What an entry adds to a chunk. */
@@ -148,8 +163,8 @@ return offsets;
         return entries.position(from).slice();
     }
 
-    ByteBuffer header(ByteBuffer out, int kind, long firstIndex, int count) { return out
-                .put(MAGIC)
+    ByteBuffer header(ByteBuffer out, int kind, long firstIndex, int count) {
+        return out.put(MAGIC)
                 .putInt(VERSION)
                 .putInt(kind)
                 .put(owner.duplicate())

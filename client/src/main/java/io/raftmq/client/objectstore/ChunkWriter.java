@@ -6,46 +6,65 @@ import java.nio.ByteBuffer;
 
 /** Builds chunks of log entries in one reusable buffer, and copies each entry once. */
 public final class ChunkWriter {
-private final int capacity;
-private ByteBuffer out;
-private int count;
-private long lastIndex;
-private long lastTerm;
+    private final int capacity;
+    private ByteBuffer out;
+    private int count;
+    private long lastIndex;
+    private long lastTerm;
 
-/** @param capacity the size of a full chunk */
-public ChunkWriter(int capacity) { this.capacity = capacity;
-out = ByteBuffer.allocate(capacity);
-reset(); }
+    /** @param capacity the size of a full chunk */
+    public ChunkWriter(int capacity) {
+        this.capacity = capacity;
+        out = ByteBuffer.allocate(capacity);
+        reset();
+    }
 
-/** Begins another chunk, which overwrites the last. */
-public void reset() { out = out.capacity() == capacity ? out.clear() : ByteBuffer.allocate(capacity);
-out.position(ChunkFormat.HEADER_BYTES);
-count = 0; }
+    /** Begins another chunk, which overwrites the last. */
+    public void reset() {
+        out = out.capacity() == capacity ? out.clear() : ByteBuffer.allocate(capacity);
+        out.position(ChunkFormat.HEADER_BYTES);
+        count = 0;
+    }
 
-/** Adds the next entry, or returns false if it does not fit. The first always fits. */
-public boolean add(BackupEntry entry) {
-int needed = size() + ChunkFormat.size(entry);
-if (needed > capacity) {
-if (count > 0) { return false; }
-out = ByteBuffer.allocate(needed).position(out.position()); }
-entry.writeTo(out);
-count++;
-lastIndex = entry.index();
-lastTerm = entry.term();
-return true; }
+    /** Adds the next entry, or returns false if it does not fit. The first always fits. */
+    public boolean add(BackupEntry entry) {
+        int needed = size() + ChunkFormat.size(entry);
+        if (needed > capacity) {
+            if (count > 0) {
+                return false;
+            }
+            out = ByteBuffer.allocate(needed).position(out.position());
+        }
+        entry.writeTo(out);
+        count++;
+        lastIndex = entry.index();
+        lastTerm = entry.term();
+        return true;
+    }
 
-/** The size that the chunk would have if it were finished now. */
-public int size() { return out.position() + Integer.BYTES * count; }
+    /** The size that the chunk would have if it were finished now. */
+    public int size() {
+        return out.position() + Integer.BYTES * count;
+    }
 
-public long lastIndex() { return lastIndex; }
+    public long lastIndex() {
+        return lastIndex;
+    }
 
-/** The content is the start of this writer's array, and valid until {@link #reset}. */
-public ChunkFormat.Encoded finish(ChunkFormat format) {
-long firstIndex = lastIndex - count + 1;
-format.header(out.duplicate().position(0), ChunkFormat.LOG, firstIndex, count);
-int at = ChunkFormat.HEADER_BYTES;
-for (int i = 0; i < count; i++) { out.putInt(at);
-at += BackupEntry.HEADER_BYTES + out.getInt(at + Integer.BYTES); // the length follows the CRC
-}
-return ChunkFormat.encoded(out, BackupChunk.newBuilder().setFirstIndex(firstIndex).setLastIndex(lastIndex).setLastTerm(lastTerm)); }
+    /** The content is the start of this writer's array, and valid until {@link #reset}. */
+    public ChunkFormat.Encoded finish(ChunkFormat format) {
+        long firstIndex = lastIndex - count + 1;
+        format.header(out.duplicate().position(0), ChunkFormat.LOG, firstIndex, count);
+        int at = ChunkFormat.HEADER_BYTES;
+        for (int i = 0; i < count; i++) {
+            out.putInt(at);
+            at += BackupEntry.HEADER_BYTES + out.getInt(at + Integer.BYTES); // the length follows the CRC
+        }
+        return ChunkFormat.encoded(
+                out,
+                BackupChunk.newBuilder()
+                        .setFirstIndex(firstIndex)
+                        .setLastIndex(lastIndex)
+                        .setLastTerm(lastTerm));
+    }
 }

@@ -41,10 +41,12 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     @Override
-    public void put(String key, byte[] content) throws IOException { put(key, content, content.length); }
+    public void put(String key, byte[] content) throws IOException {
+        put(key, content, content.length);
+    }
 
-@Override
-public void put(String key, byte[] content, int length) throws IOException {
+    @Override
+    public void put(String key, byte[] content, int length) throws IOException {
         Path file = root.resolve(key);
         Path directory = Objects.requireNonNull(file.getParent());
         try {

@@ -1,8 +1,8 @@
 package io.raftmq.client.objectstore;
-import java.io.ByteArrayInputStream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -36,8 +36,8 @@ final class Http {
     private static final int MIN_BYTES_PER_MS = 128;
     private static final int MAX_ERROR_BYTES = 4_096;
     private static final Pattern ERROR_CODE = Pattern.compile("<Code>(\\w{1,100})</Code>");
-    private static final Set<String> TRANSIENT_CODES =
-            Set.of("RequestTimeout", "IncompleteBody", "BadDigest", "OperationAborted", "Throttling", "IDPCommunicationError");
+    private static final Set<String> TRANSIENT_CODES = Set.of(
+            "RequestTimeout", "IncompleteBody", "BadDigest", "OperationAborted", "Throttling", "IDPCommunicationError");
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Response(int status, byte[] body) {
@@ -84,11 +84,7 @@ final class Http {
     /** @param limit the rest of a longer body is not read */
     Response send(String method, URI uri, Map<String, String> headers, byte[] content, int limit) throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
-                .method(
-                        method,
-                        content.length == 0
-                                ? HttpRequest.BodyPublishers.noBody()
-                                : body(content));
+                .method(method, content.length == 0 ? HttpRequest.BodyPublishers.noBody() : body(content));
         for (Map.Entry<String, String> header : headers.entrySet()) {
             if (header.getValue().chars().anyMatch(c -> c < ' ' || c > '~')) { // the JDK's message would show the value
                 throw new IOException("the value for the header " + header.getKey() + " has an invalid character");
@@ -120,10 +116,12 @@ final class Http {
     }
 
     /** The JDK's publisher for an array would first copy all of it. */
-private static HttpRequest.BodyPublisher body(byte[] content) {
-return HttpRequest.BodyPublishers.fromPublisher(HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(content)), content.length); }
+    private static HttpRequest.BodyPublisher body(byte[] content) {
+        return HttpRequest.BodyPublishers.fromPublisher(
+                HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(content)), content.length);
+    }
 
-private <T> T await(CompletableFuture<T> pending, AtomicLong transferred)
+    private <T> T await(CompletableFuture<T> pending, AtomicLong transferred)
             throws ExecutionException, InterruptedException, TransientException {
         for (long waitedMs = 0; ; ) {
             long allowedMs = timeout.toMillis() + transferred.get() / MIN_BYTES_PER_MS;

@@ -25,8 +25,8 @@ public record KeySettings(
 
     /** Checks the settings. Asks no server, and runs no command. */
     public KeySource open(Map<String, String> environment, String region, Duration timeout) throws IOException {
-String name = checkedSource();
-boolean local = isLocal(name);
+        String name = checkedSource();
+        boolean local = isLocal(name);
         RoleKeys roles = new RoleKeys(environment, endpoint, timeout);
         KeySource keys = switch (name) {
             case "env" ->
@@ -39,7 +39,6 @@ boolean local = isLocal(name);
             case "container" -> roles.container();
             case "instance" -> roles.instance();
             default -> new CommandKeys(Objects.requireNonNull(command), timeout);
-            
         };
         KeySource cached = new CachedKeys(name, keys, local ? Duration.ZERO : MAX_AGE, Instant::now);
         if (local) {
@@ -48,20 +47,25 @@ boolean local = isLocal(name);
         return cached;
     }
 
-String checkedSource() {
+    String checkedSource() {
         String name = source != null ? source : file != null ? "file" : command != null ? "command" : "env";
         require(name.equals("file") == (file != null), "--s3-credentials file and --s3-keys-file go together");
         require(
                 name.equals("command") == (command != null),
                 "--s3-credentials command and --s3-credentials-command go together");
-        
+
         require(
                 endpoint == null || (!isLocal(name) && command == null),
                 "--s3-credentials-endpoint needs --s3-credentials web-identity, container or instance");
-require(name.matches("env|file|web-identity|container|instance|command"), "--s3-credentials must be env, file, web-identity, container, instance or command");
-return name; }
+        require(
+                name.matches("env|file|web-identity|container|instance|command"),
+                "--s3-credentials must be env, file, web-identity, container, instance or command");
+        return name;
+    }
 
-private static boolean isLocal(String source) { return source.equals("env") || source.equals("file"); }
+    private static boolean isLocal(String source) {
+        return source.equals("env") || source.equals("file");
+    }
 
     private static void require(boolean holds, String otherwise) {
         if (!holds) {

@@ -1,7 +1,7 @@
 package io.raftmq.client.objectstore;
-import java.util.Arrays;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +10,10 @@ public interface ObjectStore {
     /** Stores an object durably, whole or not at all. */
     void put(String key, byte[] content) throws IOException;
 
-/** Stores the first {@code length} bytes of a buffer, which the caller may reuse afterwards. */
-default void put(String key, byte[] buffer, int length) throws IOException { put(key, Arrays.copyOf(buffer, length)); }
+    /** Stores the first {@code length} bytes of a buffer, which the caller may reuse afterwards. */
+    default void put(String key, byte[] buffer, int length) throws IOException {
+        put(key, Arrays.copyOf(buffer, length));
+    }
 
     /** Returns at most the first {@code limit} bytes of an object, or null if it does not exist. */
     default byte @Nullable [] get(String key, int limit) throws IOException {

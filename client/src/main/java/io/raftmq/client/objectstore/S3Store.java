@@ -1,7 +1,4 @@
 package io.raftmq.client.objectstore;
-import java.security.NoSuchAlgorithmException;
-import java.security.MessageDigest;
-import java.util.Base64;
 
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.Credentials;
@@ -14,8 +11,11 @@ import java.io.InputStream;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,10 +55,13 @@ public final class S3Store implements ObjectStore {
     @Override
     public void put(String key, byte[] content) throws IOException {
         String checksum = md5(content);
-retried("write " + key,
+        retried(
+                "write " + key,
                 () -> send(
                                 address.path(key),
-                                request -> request.method(HttpMethod.PUT).header("Content-MD5", checksum).requestBody(content),
+                                request -> request.method(HttpMethod.PUT)
+                                        .header("Content-MD5", checksum)
+                                        .requestBody(content),
                                 0)
                         .requireOk());
     }
@@ -131,11 +134,16 @@ retried("write " + key,
     }
 
     /** Not every S3 server checks a body against the SHA-256 in its signature. */
-private static String md5(byte[] content) throws IOException {
-try { return Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(content)); }
-catch (NoSuchAlgorithmException e) { throw new IOException("this JVM does not provide MD5, which S3 uses as a checksum", e); } }
+    private static String md5(byte[] content) throws IOException {
+        try {
+            return Base64.getEncoder()
+                    .encodeToString(MessageDigest.getInstance("MD5").digest(content));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IOException("this JVM does not provide MD5, which S3 uses as a checksum", e);
+        }
+    }
 
-private static boolean isAbsent(Http.Response response) {
+    private static boolean isAbsent(Http.Response response) {
         return response.status() == 404 && !response.code().equals("NoSuchBucket");
     }
 

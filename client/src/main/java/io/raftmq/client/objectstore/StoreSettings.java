@@ -11,20 +11,40 @@ import java.util.Map;
  *
  * @param location a directory, or s3://BUCKET/PREFIX
  */
-public record StoreSettings(String location, String endpoint, String region, String addressing, KeySettings keys, Duration timeout) {
-public boolean isS3() { return location.startsWith("s3://"); }
+public record StoreSettings(
+        String location, String endpoint, String region, String addressing, KeySettings keys, Duration timeout) {
+    public boolean isS3() {
+        return location.startsWith("s3://");
+    }
 
-/** Throws {@link IllegalArgumentException} for invalid settings. Reads no file and looks up no host. */
-public void check() {
-if (isS3()) {
-if (endpoint.isEmpty()) { throw new IllegalArgumentException("name the S3 server with --s3-endpoint or AWS_ENDPOINT_URL"); }
-S3Address.of(location, endpoint, addressing, host -> InetAddress.getLoopbackAddress());
-keys.checkedSource();
-} else if (location.isBlank() || location.contains("://")) { throw new IllegalArgumentException("the store must be a directory or s3://BUCKET/PREFIX, not '" + location + "'");
-} else if (keys.source() != null || keys.command() != null || keys.endpoint() != null || !addressing.equals("auto")) {
-throw new IllegalArgumentException("the S3 options need a store like s3://BUCKET/PREFIX, not '" + location + "'"); } }
+    /** Throws {@link IllegalArgumentException} for invalid settings. Reads no file and looks up no host. */
+    public void check() {
+        if (isS3()) {
+            if (endpoint.isEmpty()) {
+                throw new IllegalArgumentException("name the S3 server with --s3-endpoint or AWS_ENDPOINT_URL");
+            }
+            S3Address.of(location, endpoint, addressing, host -> InetAddress.getLoopbackAddress());
+            keys.checkedSource();
+        } else if (location.isBlank() || location.contains("://")) {
+            throw new IllegalArgumentException(
+                    "the store must be a directory or s3://BUCKET/PREFIX, not '" + location + "'");
+        } else if (keys.source() != null
+                || keys.command() != null
+                || keys.endpoint() != null
+                || !addressing.equals("auto")) {
+            throw new IllegalArgumentException(
+                    "the S3 options need a store like s3://BUCKET/PREFIX, not '" + location + "'");
+        }
+    }
 
-public ObjectStore open(Map<String, String> environment) throws IOException {
-check();
-return isS3() ? new S3Store(S3Address.of(location, endpoint, addressing), region, keys.open(environment, region, timeout), timeout) : new DirectoryStore(Path.of(location)); }
+    public ObjectStore open(Map<String, String> environment) throws IOException {
+        check();
+        return isS3()
+                ? new S3Store(
+                        S3Address.of(location, endpoint, addressing),
+                        region,
+                        keys.open(environment, region, timeout),
+                        timeout)
+                : new DirectoryStore(Path.of(location));
+    }
 }

@@ -1,5 +1,4 @@
 package io.raftmq.client.wire;
-import io.raftmq.client.wire.proto.TierMarker;
 
 import static io.raftmq.client.wire.ApiKey.Destination.METADATA_LEADER;
 import static io.raftmq.client.wire.ApiKey.Destination.NODE;
@@ -172,6 +171,7 @@ import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
 import io.raftmq.client.wire.proto.TakeDeadLettersResponse;
+import io.raftmq.client.wire.proto.TierMarker;
 import io.raftmq.client.wire.proto.TraceMessageRequest;
 import io.raftmq.client.wire.proto.TraceMessageResponse;
 import io.raftmq.client.wire.proto.TransferLeaderRequest;
@@ -380,7 +380,7 @@ public final class ApiKey<Q extends Message, A extends Message> {
     public static final ApiKey<RestoreReplicaRequest, RestoreReplicaResponse> RESTORE_REPLICA =
             api(108, NODE, DATA, ONCE);
     public static final ApiKey<TierMarker, TierMarker> MARK_TIER = api(210, METADATA_LEADER, INTERNAL, REPEATABLE);
-public static final ApiKey<DiskStatus, DiskStatus> DISK_STATUS = api(200, NODE, INTERNAL, REPEATABLE);
+    public static final ApiKey<DiskStatus, DiskStatus> DISK_STATUS = api(200, NODE, INTERNAL, REPEATABLE);
     public static final ApiKey<RestoreSurveyRequest, RestoreSurvey> RESTORE_SURVEY = api(208, NODE, DATA, REPEATABLE);
     public static final ApiKey<RestorePartition, RestorePrepareResponse> RESTORE_PREPARE = api(209, NODE, DATA, ONCE);
     public static final ApiKey<AdoptRequest, AdoptResponse> ADOPT = api(240, PARTITION_LEADER, DATA, REPEATABLE);

@@ -17,14 +17,15 @@ public record BackupEntry(long index, long term, int kind, ByteBuffer payload) {
 
     public byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + payload.remaining());
-writeTo(out);
-return out.array(); }
+        writeTo(out);
+        return out.array();
+    }
 
-public void writeTo(ByteBuffer out) {
-int at = out.position();
-out.putInt(0).putInt(payload.remaining()).putLong(index).putLong(term).put((byte) kind);
-out.put(payload.duplicate());
-out.putInt(at, crc(out.slice(at + 4, out.position() - at - 4)));
+    public void writeTo(ByteBuffer out) {
+        int at = out.position();
+        out.putInt(0).putInt(payload.remaining()).putLong(index).putLong(term).put((byte) kind);
+        out.put(payload.duplicate());
+        out.putInt(at, crc(out.slice(at + 4, out.position() - at - 4)));
     }
 
     /**

@@ -56,6 +56,15 @@ class S3StoreTest {
     }
 
     @Test
+    void aWriteCarriesAChecksumAndIsRepeatedIfTheServerFindsItWrong() throws IOException {
+        server.then(400, "<Code>BadDigest</Code>").then(200, "");
+        store(KEYS, LONG, LONG).put("k", "abcdef".getBytes(UTF_8), 3);
+        assertThat(server.requests).hasSize(2).allMatch(seen -> seen.body().equals("abc"));
+        assertThat(server.header(1, "Content-MD5")).isEqualTo("kAFQmDzST7DWlj99KOF/cg==");
+        assertThat(server.header(1, "Content-Length")).isEqualTo("3");
+    }
+
+    @Test
     void aBodyThatStallsEndsTheAttempt() {
         server.then(S3StoreTest::sendHalf);
         assertThatThrownBy(

@@ -28,12 +28,21 @@ public record Cluster(
         long nextProducerId,
         long subscriptionFloor,
         List<String> formerIds,
-String tierMarker) {
+        String tierMarker) {
     /** Adds the current id to the former ones. */
     public Cluster retiringId() {
         List<String> ids = Stream.concat(formerIds.stream(), Stream.of(id)).toList();
         return new Cluster(
-                index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, ids, tierMarker);
+                index,
+                id,
+                featureLevel,
+                settings,
+                metaGroup,
+                nextTopicUid,
+                nextProducerId,
+                subscriptionFloor,
+                ids,
+                tierMarker);
     }
 
     public Cluster withIndex(long value) {
@@ -46,7 +55,8 @@ String tierMarker) {
                 nextTopicUid,
                 nextProducerId,
                 subscriptionFloor,
-                formerIds, tierMarker);
+                formerIds,
+                tierMarker);
     }
 
     public Cluster withId(String value) {
@@ -59,38 +69,105 @@ String tierMarker) {
                 nextTopicUid,
                 nextProducerId,
                 subscriptionFloor,
-                formerIds, tierMarker);
+                formerIds,
+                tierMarker);
     }
 
     public Cluster withFeatureLevel(int value) {
         return new Cluster(
-                index, id, value, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds, tierMarker);
+                index,
+                id,
+                value,
+                settings,
+                metaGroup,
+                nextTopicUid,
+                nextProducerId,
+                subscriptionFloor,
+                formerIds,
+                tierMarker);
     }
 
     public Cluster withSettings(ClusterSettings value) {
         return new Cluster(
-                index, id, featureLevel, value, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds, tierMarker);
+                index,
+                id,
+                featureLevel,
+                value,
+                metaGroup,
+                nextTopicUid,
+                nextProducerId,
+                subscriptionFloor,
+                formerIds,
+                tierMarker);
     }
 
     public Cluster withMetaGroup(Membership value) {
         return new Cluster(
-                index, id, featureLevel, settings, value, nextTopicUid, nextProducerId, subscriptionFloor, formerIds, tierMarker);
+                index,
+                id,
+                featureLevel,
+                settings,
+                value,
+                nextTopicUid,
+                nextProducerId,
+                subscriptionFloor,
+                formerIds,
+                tierMarker);
     }
 
     public Cluster withNextTopicUid(long value) {
         return new Cluster(
-                index, id, featureLevel, settings, metaGroup, value, nextProducerId, subscriptionFloor, formerIds, tierMarker);
+                index,
+                id,
+                featureLevel,
+                settings,
+                metaGroup,
+                value,
+                nextProducerId,
+                subscriptionFloor,
+                formerIds,
+                tierMarker);
     }
 
     public Cluster withNextProducerId(long value) {
         return new Cluster(
-                index, id, featureLevel, settings, metaGroup, nextTopicUid, value, subscriptionFloor, formerIds, tierMarker);
+                index,
+                id,
+                featureLevel,
+                settings,
+                metaGroup,
+                nextTopicUid,
+                value,
+                subscriptionFloor,
+                formerIds,
+                tierMarker);
     }
 
     public Cluster withSubscriptionFloor(long value) {
         return new Cluster(
-                index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, value, formerIds, tierMarker);
+                index,
+                id,
+                featureLevel,
+                settings,
+                metaGroup,
+                nextTopicUid,
+                nextProducerId,
+                value,
+                formerIds,
+                tierMarker);
     }
 
-public Cluster withTierMarker(String value) { return new Cluster(index, id, featureLevel, settings, metaGroup, nextTopicUid, nextProducerId, subscriptionFloor, formerIds, value); }
+    public Cluster withTierMarker(String value) {
+        return new Cluster(
+                index,
+                id,
+                featureLevel,
+                settings,
+                metaGroup,
+                nextTopicUid,
+                nextProducerId,
+                subscriptionFloor,
+                formerIds,
+                value);
+    }
 }

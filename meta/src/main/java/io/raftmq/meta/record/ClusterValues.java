@@ -43,7 +43,8 @@ public final class ClusterValues {
         return ClusterValue.newBuilder()
                 .setFormat(STATE_FORMAT)
                 .setIndex(cluster.index())
-                .setId(cluster.id()).setTierMarker(cluster.tierMarker())
+                .setId(cluster.id())
+                .setTierMarker(cluster.tierMarker())
                 .addAllFormerIds(cluster.formerIds())
                 .setFeatureLevel(cluster.featureLevel())
                 .setSettings(of(cluster.settings()))
@@ -71,6 +72,7 @@ public final class ClusterValues {
                 value.getNextTopicUid(),
                 value.getNextProducerId(),
                 value.getSubscriptionFloor(),
-                List.copyOf(value.getFormerIdsList()), value.getTierMarker());
+                List.copyOf(value.getFormerIdsList()),
+                value.getTierMarker());
     }
 }

@@ -32,7 +32,7 @@ public final class RecordLevels {
             case USER_CHANGED, USER_DELETED -> FeatureLevel.USERS;
             case NODE_LIMIT_DECLARED -> FeatureLevel.INTEGRITY;
             case TIER_MARKED -> FeatureLevel.TIER;
-case NUMBERS_SKIPPED -> FeatureLevel.RECOVERY;
+            case NUMBERS_SKIPPED -> FeatureLevel.RECOVERY;
             case TOPIC_RESTORED -> FeatureLevel.BACKUP;
             case PARTITION_RESTORE_CHANGED -> FeatureLevel.LOSSLESS_RESTORE;
             case OVERRIDE_CHANGED, MOVES_QUEUED -> FeatureLevel.LIVE_CHANGES;

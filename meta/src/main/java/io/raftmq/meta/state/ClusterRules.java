@@ -1,12 +1,11 @@
 package io.raftmq.meta.state;
-import io.raftmq.meta.record.FeatureLevel;
-import io.raftmq.client.wire.proto.TierMarker;
 
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterClusterRequest;
 import io.raftmq.client.wire.proto.AlterClusterResponse;
 import io.raftmq.client.wire.proto.InitProducerRequest;
 import io.raftmq.client.wire.proto.InitProducerResponse;
+import io.raftmq.client.wire.proto.TierMarker;
 import io.raftmq.meta.model.ClusterSettings;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
@@ -15,6 +14,7 @@ import io.raftmq.meta.proto.FeatureLevelRaised;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.ProducerIdsTaken;
 import io.raftmq.meta.record.ClusterValues;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -60,14 +60,25 @@ final class ClusterRules {
     }
 
     /** The first marker stays. */
-Decision markTier(TierMarker request, MetadataImage image) {
-Bounds.check(request.getKey().matches("(marker/[0-9a-f-]{36})?"), "the key is not that of a marker");
-if (image.featureLevel() < FeatureLevel.TIER) { throw new MetaException(ErrorCode.FEATURE_LEVEL, "tiered storage needs feature level " + FeatureLevel.TIER); }
-boolean first = image.cluster().tierMarker().isEmpty() && !request.getKey().isEmpty();
-return new Decision(first ? List.of(MetaRecord.newBuilder().setTierMarked(request.getKey()).build()) : List.of(),
-after -> TierMarker.newBuilder().setKey(after.cluster().tierMarker()).build()); }
+    Decision markTier(TierMarker request, MetadataImage image) {
+        Bounds.check(request.getKey().matches("(marker/[0-9a-f-]{36})?"), "the key is not that of a marker");
+        if (image.featureLevel() < FeatureLevel.TIER) {
+            throw new MetaException(ErrorCode.FEATURE_LEVEL, "tiered storage needs feature level " + FeatureLevel.TIER);
+        }
+        boolean first =
+                image.cluster().tierMarker().isEmpty() && !request.getKey().isEmpty();
+        return new Decision(
+                first
+                        ? List.of(MetaRecord.newBuilder()
+                                .setTierMarked(request.getKey())
+                                .build())
+                        : List.of(),
+                after -> TierMarker.newBuilder()
+                        .setKey(after.cluster().tierMarker())
+                        .build());
+    }
 
-private MetaRecord raise(int level, MetadataImage image) {
+    private MetaRecord raise(int level, MetadataImage image) {
         if (level < image.featureLevel()) {
             throw new MetaException(
                     ErrorCode.FEATURE_LEVEL,

@@ -75,7 +75,7 @@ final class Replay {
             case META_GROUP_CHANGED ->
                 draft.cluster(cluster -> cluster.withMetaGroup(ClusterValues.from(record.getMetaGroupChanged())));
             case TIER_MARKED -> draft.cluster(cluster -> cluster.withTierMarker(record.getTierMarked()));
-case NUMBERS_SKIPPED -> NumberJumps.replay(record.getNumbersSkipped(), draft);
+            case NUMBERS_SKIPPED -> NumberJumps.replay(record.getNumbersSkipped(), draft);
             case NODE_REGISTERED ->
                 put(NodeValues.from(record.getNodeRegistered().getNode()));
             case NODE_LIVENESS_CHANGED -> {

@@ -1,5 +1,4 @@
 package io.raftmq.store.raft;
-import java.util.function.Predicate;
 
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.commitlog.api.GroupLog;
@@ -9,6 +8,7 @@ import io.raftmq.store.state.RocksStateSnapshot;
 import io.raftmq.store.state.StateExport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a running replica for a backup: its state and committed entries, as a new replica gets them. Blocks. One thread at a time. */
@@ -72,11 +72,13 @@ public final class ReplicaExport implements AutoCloseable {
     }
 
     /**
- * Passes entries to {@code sink} in order, until it returns false. A payload is valid only during that call. Throws as {@link #read}.
- */
-public void readRange(long first, long last, Predicate<LogRecord> sink) { new SequentialRead(log, this::read, sink).run(first, last); }
+     * Passes entries to {@code sink} in order, until it returns false. A payload is valid only during that call. Throws as {@link #read}.
+     */
+    public void readRange(long first, long last, Predicate<LogRecord> sink) {
+        new SequentialRead(log, this::read, sink).run(first, last);
+    }
 
-/** Keeps the entries from {@code index} on for that long. A trim that has already begun is not stopped. */
+    /** Keeps the entries from {@code index} on for that long. A trim that has already begun is not stopped. */
     public void hold(long index, Duration time) {
         holds.hold(this, index, time);
     }

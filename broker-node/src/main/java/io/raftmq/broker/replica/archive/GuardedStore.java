@@ -20,106 +20,175 @@ import org.jspecify.annotations.Nullable;
 
 /** The store behind its marker: nothing is written to a wrong store, or reported as absent from one. Remembers failures. Thread-safe. */
 final class GuardedStore implements ObjectStore {
-/** A node that has stopped writing cannot tell whether writes still fail. */
-private static final long FAILURE_NANOS = TimeUnit.MINUTES.toNanos(2);
+    /** A node that has stopped writing cannot tell whether writes still fail. */
+    private static final long FAILURE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-private static final int SILENCE_SECONDS = 30;
+    private static final int SILENCE_SECONDS = 30;
 
-/** A store may allow one and refuse another. */
-private enum Access { READ, WRITE, DELETE }
+    /** A store may allow one and refuse another. */
+    private enum Access {
+        READ,
+        WRITE,
+        DELETE
+    }
 
-private interface Request<T> { T run(ObjectStore store) throws IOException; }
+    private interface Request<T> {
+        T run(ObjectStore store) throws IOException;
+    }
 
-private record Failure(String message, long atNanos) {}
+    private record Failure(String message, long atNanos) {}
 
-private final @Nullable StoreSettings settings;
-private final StoreMarker marker;
-private final TierCounters counters;
-private final LongSupplier nanos;
-private final Map<Access, Failure> failures = new ConcurrentSkipListMap<>();
-private @Nullable ObjectStore opened;
-private volatile UnaryOperator<ObjectStore> interceptor = UnaryOperator.identity();
-private volatile boolean verified;
-private volatile @Nullable Long checkingSince;
+    private final @Nullable StoreSettings settings;
+    private final StoreMarker marker;
+    private final TierCounters counters;
+    private final LongSupplier nanos;
+    private final Map<Access, Failure> failures = new ConcurrentSkipListMap<>();
+    private @Nullable ObjectStore opened;
+    private volatile UnaryOperator<ObjectStore> interceptor = UnaryOperator.identity();
+    private volatile boolean verified;
+    private volatile @Nullable Long checkingSince;
 
-GuardedStore(@Nullable StoreSettings settings, StoreMarker marker, TierCounters counters, LongSupplier nanos) { this.settings = settings;
-this.marker = marker;
-this.counters = counters;
-this.nanos = nanos; }
+    GuardedStore(@Nullable StoreSettings settings, StoreMarker marker, TierCounters counters, LongSupplier nanos) {
+        this.settings = settings;
+        this.marker = marker;
+        this.counters = counters;
+        this.nanos = nanos;
+    }
 
-boolean isConfigured() { return settings != null; }
+    boolean isConfigured() {
+        return settings != null;
+    }
 
-boolean isVerified() { return verified; }
+    boolean isVerified() {
+        return verified;
+    }
 
-String lastFailure() {
-long now = nanos.getAsLong();
-Long since = checkingSince;
-boolean silent = since != null && now - since > TimeUnit.SECONDS.toNanos(SILENCE_SECONDS);
-return failures.values().stream().filter(failure -> now - failure.atNanos() < FAILURE_NANOS).map(Failure::message).findFirst()
-.orElse(silent ? "the store " + this + " has not responded for more than " + SILENCE_SECONDS + " s" : ""); }
+    String lastFailure() {
+        long now = nanos.getAsLong();
+        Long since = checkingSince;
+        boolean silent = since != null && now - since > TimeUnit.SECONDS.toNanos(SILENCE_SECONDS);
+        return failures.values().stream()
+                .filter(failure -> now - failure.atNanos() < FAILURE_NANOS)
+                .map(Failure::message)
+                .findFirst()
+                .orElse(
+                        silent
+                                ? "the store " + this + " has not responded for more than " + SILENCE_SECONDS + " s"
+                                : "");
+    }
 
-void intercept(UnaryOperator<ObjectStore> wrapper) { interceptor = wrapper; }
+    void intercept(UnaryOperator<ObjectStore> wrapper) {
+        interceptor = wrapper;
+    }
 
-void check() throws IOException {
-checkingSince = nanos.getAsLong();
-try { run(Access.READ, store -> { marker.verify(store);
-return true; }); } finally { checkingSince = null; } }
+    void check() throws IOException {
+        checkingSince = nanos.getAsLong();
+        try {
+            run(Access.READ, store -> {
+                marker.verify(store);
+                return true;
+            });
+        } finally {
+            checkingSince = null;
+        }
+    }
 
-@Override
-public void put(String key, byte[] content) throws IOException { change(Access.WRITE, store -> { store.put(key, content);
-return true; }); }
+    @Override
+    public void put(String key, byte[] content) throws IOException {
+        change(Access.WRITE, store -> {
+            store.put(key, content);
+            return true;
+        });
+    }
 
-@Override
-public void put(String key, byte[] buffer, int length) throws IOException { change(Access.WRITE, store -> { store.put(key, buffer, length);
-return true; }); }
+    @Override
+    public void put(String key, byte[] buffer, int length) throws IOException {
+        change(Access.WRITE, store -> {
+            store.put(key, buffer, length);
+            return true;
+        });
+    }
 
-@Override
-public void delete(String key) throws IOException { change(Access.DELETE, store -> { store.delete(key);
-return true; }); }
+    @Override
+    public void delete(String key) throws IOException {
+        change(Access.DELETE, store -> {
+            store.delete(key);
+            return true;
+        });
+    }
 
-@Override
-public byte @Nullable [] get(String key, long offset, int limit) throws IOException {
-return run(Access.READ, store -> {
-byte[] content = store.get(key, offset, limit);
-if (content == null) { marker.verify(store);
-content = store.get(key, offset, limit); // it may have been mounted just now
-}
-return Optional.ofNullable(content); }).orElse(null); }
+    @Override
+    public byte @Nullable [] get(String key, long offset, int limit) throws IOException {
+        return run(Access.READ, store -> {
+                    byte[] content = store.get(key, offset, limit);
+                    if (content == null) {
+                        marker.verify(store);
+                        content = store.get(key, offset, limit); // it may have been mounted just now
+                    }
+                    return Optional.ofNullable(content);
+                })
+                .orElse(null);
+    }
 
-@Override
-public NavigableMap<String, Long> list(String prefix) throws IOException { return run(Access.READ, store -> whileMounted(store, same -> same.list(prefix))); }
+    @Override
+    public NavigableMap<String, Long> list(String prefix) throws IOException {
+        return run(Access.READ, store -> whileMounted(store, same -> same.list(prefix)));
+    }
 
-@Override
-public String toString() { return settings == null ? "" : settings.isS3() ? settings.location() : new DirectoryStore(Path.of(settings.location())).toString(); }
+    @Override
+    public String toString() {
+        return settings == null
+                ? ""
+                : settings.isS3() ? settings.location() : new DirectoryStore(Path.of(settings.location())).toString();
+    }
 
-private void change(Access access, Request<Boolean> request) throws IOException { run(access, store -> whileMounted(store, request)); }
+    private void change(Access access, Request<Boolean> request) throws IOException {
+        run(access, store -> whileMounted(store, request));
+    }
 
-private <T> T whileMounted(ObjectStore store, Request<T> request) throws IOException {
-if (settings != null && settings.isS3()) { return request.run(store); }
-marker.verify(store);
-T result = request.run(store);
-marker.verify(store);
-return result; }
+    private <T> T whileMounted(ObjectStore store, Request<T> request) throws IOException {
+        if (settings != null && settings.isS3()) {
+            return request.run(store);
+        }
+        marker.verify(store);
+        T result = request.run(store);
+        marker.verify(store);
+        return result;
+    }
 
-private <T> T run(Access access, Request<T> request) throws IOException {
-try {
-ObjectStore store = interceptor.apply(open());
-if (!verified) { marker.verify(store);
-verified = true; }
-T result = request.run(store);
-if (failures.remove(access) != null && access == Access.READ) { failures.clear(); // the end of an outage
-}
-return result;
-} catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-if (e instanceof StoreMarker.WrongStoreException) { verified = false; }
-String message = TierSettings.inSettingNames(e instanceof FileSystemException || e.getMessage() == null ? e.toString() : e.getMessage());
-counters.storeFailures.increment();
-failures.put(access, new Failure(message, nanos.getAsLong()));
-throw new IOException(message, e); } }
+    private <T> T run(Access access, Request<T> request) throws IOException {
+        try {
+            ObjectStore store = interceptor.apply(open());
+            if (!verified) {
+                marker.verify(store);
+                verified = true;
+                failures.clear();
+            }
+            T result = request.run(store);
+            if (failures.remove(access) != null && access == Access.READ) {
+                failures.clear(); // the end of an outage
+            }
+            return result;
+        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
+            if (e instanceof StoreMarker.WrongStoreException) {
+                verified = false;
+            }
+            String message = TierSettings.inSettingNames(
+                    e instanceof FileSystemException || e.getMessage() == null ? e.toString() : e.getMessage());
+            counters.storeFailures.increment();
+            failures.put(access, new Failure(message, nanos.getAsLong()));
+            throw new IOException(message, e);
+        }
+    }
 
-/** Not at the node's start, which must not depend on the store's host name or keys. */
-private synchronized ObjectStore open() throws IOException {
-if (settings == null) { throw new IOException("tier.store is not set on this node"); }
-if (opened == null) { opened = settings.open(System.getenv()); }
-return opened; }
+    /** Not at the node's start, which must not depend on the store's host name or keys. */
+    private synchronized ObjectStore open() throws IOException {
+        if (settings == null) {
+            throw new IOException("tier.store is not set on this node");
+        }
+        if (opened == null) {
+            opened = settings.open(System.getenv());
+        }
+        return opened;
+    }
 }

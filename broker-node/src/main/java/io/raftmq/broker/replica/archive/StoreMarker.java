@@ -1,71 +1,99 @@
 package io.raftmq.broker.replica.archive;
 
-import io.raftmq.broker.cluster.identity.ClusterLineage;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.meta.model.Cluster;
 import io.raftmq.meta.model.MetadataImage;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The object that identifies a cluster's store. It has a random key, which the metadata records once, and holds the cluster's id.
  * Nodes that race never overwrite each other's marker, so the store needs no conditional write. Blocks.
  */
 final class StoreMarker {
-private static final String PREFIX = "marker/";
+    private static final String PREFIX = "marker/";
+    private static final int MAX_BYTES = 1_024;
 
-/** The store responds, but is not the cluster's. */
-static final class WrongStoreException extends IOException {
-private static final long serialVersionUID = 1L;
+    /** The store responds, but is not the cluster's. */
+    static final class WrongStoreException extends IOException {
+        private static final long serialVersionUID = 1L;
 
-WrongStoreException(String message) { super(message); } }
+        WrongStoreException(String message) {
+            super(message);
+        }
+    }
 
-private final Supplier<MetadataImage> image;
-private final TierStore.@Nullable Registry registry;
+    private final Supplier<MetadataImage> image;
+    private final TierStore.@Nullable Registry registry;
 
-/** As the metadata leader has responded; the image here may lag. */
-private String recorded = "";
+    /** As the metadata leader has responded; the image here may lag. */
+    private String recorded = "";
 
-/** @param registry null for an offline tool, which writes no marker */
-StoreMarker(Supplier<MetadataImage> image, TierStore.@Nullable Registry registry) { this.image = image;
-this.registry = registry; }
+    /** @param registry null for an offline tool, which writes no marker */
+    StoreMarker(Supplier<MetadataImage> image, TierStore.@Nullable Registry registry) {
+        this.image = image;
+        this.registry = registry;
+    }
 
-void verify(ObjectStore store) throws IOException {
-String known = image.get().cluster().tierMarker();
-String key = known.isEmpty() ? establish(store) : known;
-if (key.isEmpty() || !exists(store, key)) {
-throw new WrongStoreException("the store " + store + " lacks this cluster's " + (key.isEmpty() ? "marker" : key)
-+ ": check that it is mounted, and that tier.store names the same shared store on every node."
-+ " To move a store, copy all of its objects"); } }
+    void verify(ObjectStore store) throws IOException {
+        String known = image.get().cluster().tierMarker();
+        String key = known.isEmpty() ? establish(store) : known;
+        if (key.isEmpty() || store.get(key, MAX_BYTES) == null) {
+            throw new WrongStoreException(
+                    "the store " + store + " lacks this cluster's " + (key.isEmpty() ? "marker" : key)
+                            + ": check that it is mounted, and that tier.store names the same shared store on every node."
+                            + " To move a store, copy all of its objects");
+        }
+    }
 
-private synchronized String establish(ObjectStore store) throws IOException {
-if (registry == null) { return find(store); }
-if (recorded.isEmpty()) { recorded = registry.record(""); }
-if (recorded.isEmpty()) {
-String key = find(store);
-if (key.isEmpty()) { key = PREFIX + UUID.randomUUID();
-store.put(key, (image.get().clusterId() + "\n").getBytes(UTF_8));
-find(store); // another cluster may have done the same
-}
-recorded = registry.record(key);
-if (!recorded.equals(key)) { store.delete(key); } }
-return recorded; }
+    private synchronized String establish(ObjectStore store) throws IOException {
+        if (registry == null) {
+            return find(store);
+        }
+        if (recorded.isEmpty()) {
+            recorded = registry.record("");
+        }
+        if (recorded.isEmpty()) {
+            String key = find(store);
+            if (key.isEmpty()) {
+                key = PREFIX + UUID.randomUUID();
+                store.put(key, (image.get().clusterId() + "\n").getBytes(UTF_8));
+                find(store); // another cluster may have done the same
+            }
+            recorded = registry.record(key);
+            if (!recorded.equals(key)) {
+                store.delete(key);
+            }
+        }
+        return recorded;
+    }
 
-/** Returns the key of a marker of this cluster, or an empty text. Fails if the store has another cluster's. */
-private String find(ObjectStore store) throws IOException {
-String found = "";
-for (String key : store.list(PREFIX).keySet()) {
-if (key.matches(PREFIX + "[0-9a-f-]{36}") && exists(store, key)) { found = key; } }
-return found; }
+    /** Returns the key of a marker of this cluster, or an empty text. Fails if the store has another cluster's. */
+    private String find(ObjectStore store) throws IOException {
+        String found = "";
+        for (String key : store.list(PREFIX).keySet()) {
+            if (key.matches(PREFIX + "[0-9a-f-]{36}") && isOwn(store, key)) {
+                found = key;
+            }
+        }
+        return found;
+    }
 
-private boolean exists(ObjectStore store, String key) throws IOException {
-byte[] content = store.get(key, ClusterLineage.MAX_LENGTH + 1);
-if (content == null) { return false; }
-String owner = new String(content, UTF_8).strip();
-String own = image.get().clusterId();
-if (!owner.equals(own) && !ClusterLineage.replaces(own, owner)) {
-throw new WrongStoreException("the store " + store + " belongs to another cluster, according to its " + key + ": give each cluster its own directory or prefix"); }
-return true; }
+    private boolean isOwn(ObjectStore store, String key) throws IOException {
+        byte[] content = store.get(key, MAX_BYTES);
+        if (content == null) {
+            return false;
+        }
+        String owner = new String(content, UTF_8).strip();
+        Cluster cluster = image.get().cluster();
+        if (!owner.equals(cluster.id()) && !cluster.formerIds().contains(owner)) {
+            throw new WrongStoreException("the store " + store + " belongs to another cluster, according to its " + key
+                    + ": give each cluster its own directory or prefix");
+        }
+        return true;
+    }
 }

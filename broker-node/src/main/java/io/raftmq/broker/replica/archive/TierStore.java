@@ -23,80 +23,138 @@ import org.jspecify.annotations.Nullable;
 
 /** A node's access to the store for tiered storage, and the keys of the chunks in it. Thread-safe. */
 public final class TierStore {
-private static final Pattern CHUNK_KEY = Pattern.compile("\\d+-\\d+/[0-9a-f]{32}-\\d+/log-(\\d{1,18})-\\d+-[0-9a-f]{32}(-\\d+\\.tmp)?");
+    private static final Pattern CHUNK_KEY =
+            Pattern.compile("\\d+-\\d+/[0-9a-f]{32}-\\d+/log-(\\d{1,18})-\\d+-[0-9a-f]{32}(-\\d+\\.tmp)?");
 
-/** The metadata group's record of the store's marker. */
-public interface Registry {
-/** Records a key unless it is empty or one is recorded already. Returns the recorded key, or an empty text. Blocks. */
-String record(String key) throws IOException; }
+    /** The metadata group's record of the store's marker. */
+    public interface Registry {
+        /** Records a key unless it is empty or one is recorded already. Returns the recorded key, or an empty text. Blocks. */
+        String record(String key) throws IOException;
+    }
 
-private final GuardedStore store;
-private final Supplier<MetadataImage> image;
-private volatile Consumer<GroupId> uploader = id -> {};
+    private final GuardedStore store;
+    private final Supplier<MetadataImage> image;
+    private volatile Consumer<GroupId> uploader = id -> {};
 
-/** Does not touch the store. Without a registry no marker is written. */
-public TierStore(@Nullable StoreSettings settings, TierCounters counters, Supplier<MetadataImage> image, @Nullable Registry registry) {
-this.store = new GuardedStore(settings, new StoreMarker(image, registry), counters, System::nanoTime);
-this.image = image; }
+    /** Does not touch the store. Without a registry no marker is written. */
+    public TierStore(
+            @Nullable StoreSettings settings,
+            TierCounters counters,
+            Supplier<MetadataImage> image,
+            @Nullable Registry registry) {
+        this.store = new GuardedStore(settings, new StoreMarker(image, registry), counters, System::nanoTime);
+        this.image = image;
+    }
 
-/** For offline tools. */
-public static TierStore open(BrokerConfig config, TierCounters counters, Supplier<MetadataImage> image) { return new TierStore(config.startupValues().tierStore(), counters, image, null); }
+    /** For offline tools. */
+    public static TierStore open(BrokerConfig config, TierCounters counters, Supplier<MetadataImage> image) {
+        return new TierStore(config.startupValues().tierStore(), counters, image, null);
+    }
 
-public static TierStore none() { return new TierStore(null, new TierCounters(), () -> MetadataImage.EMPTY, null); }
+    public static TierStore none() {
+        return new TierStore(null, new TierCounters(), () -> MetadataImage.EMPTY, null);
+    }
 
-public boolean isConfigured() { return store.isConfigured(); }
+    public boolean isConfigured() {
+        return store.isConfigured();
+    }
 
-/** Whether this process has read the cluster's marker, and has not found it missing since. An outage does not change that. */
-public boolean isVerified() { return store.isVerified(); }
+    /** Whether this process has read the cluster's marker, and has not found it missing since. An outage does not change that. */
+    public boolean isVerified() {
+        return store.isVerified();
+    }
 
-/** Empty while the store works. */
-public String lastFailure() { return store.lastFailure(); }
+    /** Empty while the store works. */
+    public String lastFailure() {
+        return store.lastFailure();
+    }
 
-/** Its calls block. They fail if no store is set or the marker is missing, so an unmounted store does not look empty. */
-public ObjectStore objects() { return store; }
+    /** Its calls block. They fail if no store is set or the marker is missing, so an unmounted store does not look empty. */
+    public ObjectStore objects() {
+        return store;
+    }
 
-/** Reads the marker, or writes it if the cluster has none. Blocks. */
-public void verify() throws IOException { store.check(); }
+    /** Reads the marker, or writes it if the cluster has none. Blocks. */
+    public void verify() throws IOException {
+        store.check();
+    }
 
-/** Has a partition that is led here upload its unarchived messages, whatever their size and age. Does not block. */
-public void uploadNow(GroupId id) { uploader.accept(id); }
+    /** Has a partition that is led here upload its unarchived messages, whatever their size and age. Does not block. */
+    public void uploadNow(GroupId id) {
+        uploader.accept(id);
+    }
 
-public void onUploadNow(Consumer<GroupId> listener) { uploader = listener; }
+    public void onUploadNow(Consumer<GroupId> listener) {
+        uploader = listener;
+    }
 
-/** Wraps the store for each request, so that tests can inject faults. */
-public void intercept(UnaryOperator<ObjectStore> wrapper) { store.intercept(wrapper); }
+    /** Wraps the store for each request, so that tests can inject faults. */
+    public void intercept(UnaryOperator<ObjectStore> wrapper) {
+        store.intercept(wrapper);
+    }
 
-/** Holds all objects of a partition. */
-public static String prefix(GroupId id) { return id.topicUid() + "-" + id.partition() + "/"; }
+    /** Holds all objects of a partition. */
+    public static String prefix(GroupId id) {
+        return id.topicUid() + "-" + id.partition() + "/";
+    }
 
-/** Holds the objects that the partition uploads under the cluster's current id. */
-public String ownPrefix(GroupId id) { return prefix(id, clusterHash(), id.topicUid()); }
+    /** Holds the objects that the partition uploads under the cluster's current id. */
+    public String ownPrefix(GroupId id) {
+        return prefix(id, clusterHash(), id.topicUid());
+    }
 
-public static String key(GroupId id, Chunk chunk) { return prefix(id, chunk.origin().clusterHashBytes(), chunk.origin().topicUid()) + ChunkFormat.name(describe(chunk)); }
+    public static String key(GroupId id, Chunk chunk) {
+        return prefix(id, chunk.origin().clusterHashBytes(), chunk.origin().topicUid())
+                + ChunkFormat.name(describe(chunk));
+    }
 
-/** The first Raft index in the key of a chunk or of its temporary file; -1 for any other key. */
-public static long firstIndexOf(String key) { Matcher matcher = CHUNK_KEY.matcher(key);
-return matcher.matches() ? Long.parseLong(matcher.group(1)) : -1; }
+    /** The first Raft index in the key of a chunk or of its temporary file; -1 for any other key. */
+    public static long firstIndexOf(String key) {
+        Matcher matcher = CHUNK_KEY.matcher(key);
+        return matcher.matches() ? Long.parseLong(matcher.group(1)) : -1;
+    }
 
-public static ChunkFormat format(GroupId id, Chunk chunk) { return new ChunkFormat(chunk.origin().clusterHashBytes(), chunk.origin().topicUid(), id.partition()); }
+    public static ChunkFormat format(GroupId id, Chunk chunk) {
+        return new ChunkFormat(chunk.origin().clusterHashBytes(), chunk.origin().topicUid(), id.partition());
+    }
 
-public static BackupChunk describe(Chunk chunk) { return BackupChunk.newBuilder().setFirstIndex(chunk.firstIndex()).setLastIndex(chunk.lastIndex()).setLastTerm(chunk.lastTerm()).setSize(chunk.size()).setSha256(ByteString.copyFrom(chunk.sha256Bytes())).build(); }
+    public static BackupChunk describe(Chunk chunk) {
+        return BackupChunk.newBuilder()
+                .setFirstIndex(chunk.firstIndex())
+                .setLastIndex(chunk.lastIndex())
+                .setLastTerm(chunk.lastTerm())
+                .setSize(Math.toIntExact(chunk.size()))
+                .setSha256(ByteString.copyFrom(chunk.sha256Bytes()))
+                .build();
+    }
 
-/** Finishes a chunk and stores it under this cluster's origin. Blocks. */
-public Chunk put(GroupId id, ChunkWriter writer) throws IOException {
-byte[] cluster = clusterHash();
-ChunkFormat.Encoded encoded = writer.finish(new ChunkFormat(cluster, id.topicUid(), id.partition()));
-BackupChunk written = encoded.chunk();
-Chunk chunk = new Chunk(written.getFirstIndex(), written.getLastIndex(), written.getLastTerm(), written.getSize(), written.getSha256().toByteArray(), new Chunk.Origin(cluster, id.topicUid()));
-store.put(key(id, chunk), encoded.content().array(), encoded.content().limit());
-return chunk; }
+    /** Finishes a chunk and stores it under this cluster's origin. Blocks. */
+    public Chunk put(GroupId id, ChunkWriter writer) throws IOException {
+        byte[] cluster = clusterHash();
+        ChunkFormat.Encoded encoded = writer.finish(new ChunkFormat(cluster, id.topicUid(), id.partition()));
+        BackupChunk written = encoded.chunk();
+        Chunk chunk = new Chunk(
+                written.getFirstIndex(),
+                written.getLastIndex(),
+                written.getLastTerm(),
+                written.getSize(),
+                written.getSha256().toByteArray(),
+                new Chunk.Origin(cluster, id.topicUid()));
+        store.put(key(id, chunk), encoded.content().array(), encoded.content().limit());
+        return chunk;
+    }
 
-/** The store's location; empty if none is set. */
-@Override
-public String toString() { return store.toString(); }
+    /** The store's location; empty if none is set. */
+    @Override
+    public String toString() {
+        return store.toString();
+    }
 
-private byte[] clusterHash() { return Sha256.shortOf(image.get().clusterId()); }
+    private byte[] clusterHash() {
+        return Sha256.shortOf(image.get().clusterId());
+    }
 
-
-private static String prefix(GroupId id, byte[] clusterHash, long uid) { return prefix(id) + HexFormat.of().formatHex(clusterHash) + "-" + uid + "/"; }
+    private static String prefix(GroupId id, byte[] clusterHash, long uid) {
+        return prefix(id) + HexFormat.of().formatHex(clusterHash) + "-" + uid + "/";
+    }
 }

@@ -7,7 +7,6 @@ import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.Corruption;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
-import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StateBatch;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +132,7 @@ final class PartitionReplica {
             return; // a snapshot that holds them overtook them
         }
         long logStart = machine.logStartOffset();
-long localFrom = machine.archive().localFrom();
+        long localFrom = machine.archive().localFrom();
         StateBatch batch = from.state().newBatch();
         try {
             for (CommittedEntry entry : entries) {
@@ -147,7 +146,10 @@ long localFrom = machine.archive().localFrom();
             batch.close();
             throw e;
         }
-        Runnable applied = () -> applied(last.index(), from, machine.logStartOffset() > logStart || machine.archive().localFrom() > localFrom);
+        Runnable applied = () -> applied(
+                last.index(),
+                from,
+                machine.logStartOffset() > logStart || machine.archive().localFrom() > localFrom);
         if (batch.commitAtOnce(last.index(), last.term())) {
             applied.run();
         } else {
@@ -270,8 +272,9 @@ long localFrom = machine.archive().localFrom();
     /** Lets go of the log that the state refers to no more. Cheap when there is none. */
     private void cutLog(RaftGroup in) {
         // Until this node has seen the cluster's store, the archive may be on another node's disk only.
-long firstKept = services.tier().isVerified() ? machine.localRaftIndex() : machine.trimmableRaftIndex();
-if (firstKept > in.firstIndex()) { in.trim(firstKept);
+        long firstKept = services.tier().isVerified() ? machine.localRaftIndex() : machine.trimmableRaftIndex();
+        if (firstKept > in.firstIndex()) {
+            in.trim(firstKept);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.raftmq.broker.replica.runtime;
-import io.raftmq.broker.replica.archive.TierStore;
 
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.read.BatchReader;
 import io.raftmq.client.wire.proto.LeaderHint;
 import io.raftmq.meta.model.GroupSettings;

@@ -34,97 +34,153 @@ import org.slf4j.LoggerFactory;
 
 /** Watches the store, and runs an uploader for each tiered partition that is led here. Exists only if a store is set. */
 public final class TierService implements AutoCloseable {
-/** How often a failing store is checked, and a working one. */
-static final long RECHECK_MS = 500;
+    /** How often a failing store is checked, and a working one. */
+    static final long RECHECK_MS = 500;
 
-private static final long CHECK_MS = 10_000;
-private static final long TICK_MS = 100;
+    private static final long CHECK_MS = 10_000;
+    private static final long TICK_MS = 100;
 
-/** Ticks slow down on a node that leads very many tiered partitions. */
-private static final int PARTITIONS_PER_MS = 4;
+    /** Ticks slow down on a node that leads very many tiered partitions. */
+    private static final int PARTITIONS_PER_MS = 4;
 
-private static final Logger LOG = LoggerFactory.getLogger(TierService.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TierService.class);
 
-private final TierStore tier;
-private final Partitions partitions;
-private final Supplier<MetadataImage> image;
-private final PartitionUploader.Shared shared;
-private final Set<GroupId> urgent = ConcurrentHashMap.newKeySet();
+    private final TierStore tier;
+    private final Partitions partitions;
+    private final Supplier<MetadataImage> image;
+    private final PartitionUploader.Shared shared;
+    private final Set<GroupId> urgent = ConcurrentHashMap.newKeySet();
 
-/** One thread for the ticks, and one that may wait for the store. */
-private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(2, new DefaultThreadFactory("tier-timer", true), new ThreadPoolExecutor.DiscardPolicy());
+    /** One thread for the ticks, and one that may wait for the store. */
+    private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
+            2, new DefaultThreadFactory("tier-timer", true), new ThreadPoolExecutor.DiscardPolicy());
 
-private Map<PartitionRuntime, PartitionUploader> uploaders = new HashMap<>();
-private MetadataImage seen = MetadataImage.EMPTY;
-private List<Topic> tiered = List.of();
+    private Map<PartitionRuntime, PartitionUploader> uploaders = new HashMap<>();
+    private MetadataImage seen = MetadataImage.EMPTY;
+    private List<Topic> tiered = List.of();
 
-private volatile boolean responds;
-private boolean warned;
-private long checkedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(CHECK_MS);
+    private volatile boolean responds;
+    private boolean warned;
+    private long checkedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(CHECK_MS);
 
-public TierService(BrokerConfig config, TierStore tier, RaftStore log, Partitions partitions, Supplier<MetadataImage> image, TierCounters counters) {
-this.tier = tier;
-this.partitions = partitions;
-this.image = image;
-ChunkPolicy policy = new ChunkPolicy((int) config.startupValues().number(Setting.TIER_CHUNK_BYTES), config.startupValues().number(Setting.TIER_CHUNK_AGE));
-shared = new PartitionUploader.Shared(new UploadPool(log, tier, policy, counters), policy, config.limits().retentionCheck().toMillis(), () -> responds && tier.isVerified()); }
+    public TierService(
+            BrokerConfig config,
+            TierStore tier,
+            RaftStore log,
+            Partitions partitions,
+            Supplier<MetadataImage> image,
+            TierCounters counters) {
+        this.tier = tier;
+        this.partitions = partitions;
+        this.image = image;
+        ChunkPolicy policy = new ChunkPolicy(
+                (int) config.startupValues().number(Setting.TIER_CHUNK_BYTES),
+                config.startupValues().number(Setting.TIER_CHUNK_AGE));
+        shared = new PartitionUploader.Shared(
+                new UploadPool(log, tier, policy, counters),
+                policy,
+                config.limits().retentionCheck().toMillis(),
+                () -> responds && tier.isVerified());
+    }
 
-/** The store of a running node, whose marker is recorded in the metadata. */
-public static TierStore store(BrokerConfig config, TierCounters counters, Supplier<MetadataImage> image, MetadataForwarder metadata) {
-return new TierStore(config.startupValues().tierStore(), counters, image, key -> {
-try { return metadata.call(ApiKey.MARK_TIER, TierMarker.newBuilder().setKey(key).build()).get().getKey();
-} catch (ExecutionException e) { throw new IOException("cannot record the store's marker in the metadata: " + metadata.failure(Objects.requireNonNull(e.getCause())).getMessage(), e);
-} catch (InterruptedException e) { Thread.currentThread().interrupt();
-throw new InterruptedIOException("interrupted"); } }); }
+    /** The store of a running node, whose marker is recorded in the metadata. */
+    public static TierStore store(
+            BrokerConfig config, TierCounters counters, Supplier<MetadataImage> image, MetadataForwarder metadata) {
+        return new TierStore(config.startupValues().tierStore(), counters, image, key -> {
+            try {
+                return metadata.call(
+                                ApiKey.MARK_TIER,
+                                TierMarker.newBuilder().setKey(key).build())
+                        .get()
+                        .getKey();
+            } catch (ExecutionException e) {
+                throw new IOException(
+                        "cannot record the store's marker in the metadata: "
+                                + metadata.failure(Objects.requireNonNull(e.getCause()))
+                                        .getMessage(),
+                        e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted");
+            }
+        });
+    }
 
-public void start() {
-tier.onUploadNow(urgent::add);
-timer.execute(this::tick);
-var unused = timer.scheduleWithFixedDelay(this::watchStore, 0, TICK_MS, TimeUnit.MILLISECONDS); }
+    public void start() {
+        tier.onUploadNow(urgent::add);
+        timer.execute(this::tick);
+        var unused = timer.scheduleWithFixedDelay(this::watchStore, 0, TICK_MS, TimeUnit.MILLISECONDS);
+    }
 
-private void watchStore() {
-long intervalMs = responds && tier.lastFailure().isEmpty() ? CHECK_MS : RECHECK_MS;
-if (image.get().featureLevel() < FeatureLevel.TIER || System.nanoTime() - checkedNanos < TimeUnit.MILLISECONDS.toNanos(intervalMs)) { return; }
-try {
-tier.verify();
-if (!responds) { LOG.info("tiered storage: the store {} is ready", tier); }
-responds = true;
-warned = false;
-} catch (IOException | RuntimeException e) {
-if (!warned && !timer.isShutdown()) { LOG.warn("tiered storage: uploads and local retention are paused: {}", e.getMessage()); }
-responds = false;
-warned = true; }
-checkedNanos = System.nanoTime(); }
+    private void watchStore() {
+        long intervalMs = responds && tier.lastFailure().isEmpty() ? CHECK_MS : RECHECK_MS;
+        if (image.get().featureLevel() < FeatureLevel.TIER
+                || System.nanoTime() - checkedNanos < TimeUnit.MILLISECONDS.toNanos(intervalMs)) {
+            return;
+        }
+        try {
+            tier.verify();
+            if (!responds) {
+                LOG.info("tiered storage: the store {} is ready", tier);
+            }
+            responds = true;
+            warned = false;
+        } catch (IOException | RuntimeException e) {
+            if (!warned && !timer.isShutdown()) {
+                LOG.warn("tiered storage: uploads and local retention are paused: {}", e.getMessage());
+            }
+            responds = false;
+            warned = true;
+        }
+        checkedNanos = System.nanoTime();
+    }
 
-private void tick() {
-try { visitLeaders(); } catch (RuntimeException e) { LOG.error("tiered storage: cannot schedule uploads", e); }
-var unused = timer.schedule(this::tick, Math.max(TICK_MS, uploaders.size() / PARTITIONS_PER_MS), TimeUnit.MILLISECONDS); }
+    private void tick() {
+        try {
+            visitLeaders();
+        } catch (RuntimeException e) {
+            LOG.error("tiered storage: cannot schedule uploads", e);
+        }
+        var unused = timer.schedule(
+                this::tick, Math.max(TICK_MS, uploaders.size() / PARTITIONS_PER_MS), TimeUnit.MILLISECONDS);
+    }
 
-private void visitLeaders() {
-Set<GroupId> asked = Set.copyOf(urgent);
-urgent.removeAll(asked);
-Map<PartitionRuntime, PartitionUploader> led = new HashMap<>();
-for (Topic topic : tieredTopics()) {
-for (int i = 0; i < topic.partitions(); i++) {
-PartitionRuntime partition = partitions.get(topic.group(i));
-if (partition != null && partition.status().leads()) {
-PartitionUploader known = uploaders.remove(partition);
-PartitionUploader uploader = known != null ? known : new PartitionUploader(partition, shared);
-led.put(partition, uploader);
-uploader.tick(topic.config().localRetention(), asked.contains(partition.id())); } } }
-if (!uploaders.isEmpty()) { uploaders.values().forEach(PartitionUploader::stop);
-shared.pool().purge(); }
-uploaders = led; }
+    private void visitLeaders() {
+        Set<GroupId> asked = Set.copyOf(urgent);
+        urgent.removeAll(asked);
+        Map<PartitionRuntime, PartitionUploader> led = new HashMap<>();
+        for (Topic topic : tieredTopics()) {
+            for (int i = 0; i < topic.partitions(); i++) {
+                PartitionRuntime partition = partitions.get(topic.group(i));
+                if (partition != null && partition.status().leads()) {
+                    PartitionUploader known = uploaders.remove(partition);
+                    PartitionUploader uploader = known != null ? known : new PartitionUploader(partition, shared);
+                    led.put(partition, uploader);
+                    uploader.tick(topic.config().localRetention(), asked.contains(partition.id()));
+                }
+            }
+        }
+        if (!uploaders.isEmpty()) {
+            uploaders.values().forEach(PartitionUploader::stop);
+            shared.pool().purge();
+        }
+        uploaders = led;
+    }
 
-@SuppressWarnings("ReferenceEquality") // images share the maps that have not changed
-private List<Topic> tieredTopics() {
-MetadataImage now = image.get();
-if (now.topics() != seen.topics()) { tiered = now.topics().values().stream().filter(Topic::wasTiered).toList(); }
-seen = now;
-return tiered; }
+    @SuppressWarnings("ReferenceEquality") // images share the maps that have not changed
+    private List<Topic> tieredTopics() {
+        MetadataImage now = image.get();
+        if (now.topics() != seen.topics()) {
+            tiered = now.topics().values().stream().filter(Topic::wasTiered).toList();
+        }
+        seen = now;
+        return tiered;
+    }
 
-@Override
-public void close() { timer.shutdownNow();
-shared.pool().close();
-UploadPool.awaitBriefly(timer); }
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        shared.pool().close();
+        UploadPool.awaitBriefly(timer);
+    }
 }

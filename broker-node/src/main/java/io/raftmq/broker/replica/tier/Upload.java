@@ -6,25 +6,29 @@ import org.jspecify.annotations.Nullable;
 
 /** The progress of one chunk: written by a thread of the {@link UploadPool}, read by the partition's loop. */
 final class Upload {
-/** @param full whether it ended for lack of space, before the last applied entry */
-record Extent(long lastIndex, int size, boolean full) {}
+    /** @param full whether it ended for lack of space, before the last applied entry */
+    record Extent(long lastIndex, int size, boolean full) {}
 
-final PartitionRuntime partition;
-final long firstIndex;
-final Runnable progressed;
+    final PartitionRuntime partition;
+    final long firstIndex;
+    final Runnable progressed;
 
-/** Set once the entries have been read. */
-volatile @Nullable Extent extent;
+    /** Set once the entries have been read. */
+    volatile @Nullable Extent extent;
 
-/** Set once the store has the object. */
-volatile @Nullable Chunk stored;
+    /** Set once the store has the object. */
+    volatile @Nullable Chunk stored;
 
-/** Set by the pool after a failure, or by the partition if it no longer wants the chunk. */
-volatile boolean abandoned;
+    /** Set by the pool after a failure, or by the partition if it no longer wants the chunk. */
+    volatile boolean abandoned;
 
-Upload(PartitionRuntime partition, long firstIndex, Runnable progressed) { this.partition = partition;
-this.firstIndex = firstIndex;
-this.progressed = progressed; }
+    Upload(PartitionRuntime partition, long firstIndex, Runnable progressed) {
+        this.partition = partition;
+        this.firstIndex = firstIndex;
+        this.progressed = progressed;
+    }
 
-boolean isWanted() { return !abandoned && partition.status().leads(); }
+    boolean isWanted() {
+        return !abandoned && partition.status().leads();
+    }
 }

@@ -21,93 +21,148 @@ import org.slf4j.LoggerFactory;
 
 /** Reads chunks from the log and stores them. A partition queues one at a time, so partitions take turns. Thread-safe. */
 final class UploadPool implements AutoCloseable {
-private static final Logger LOG = LoggerFactory.getLogger(UploadPool.class);
+    private static final Logger LOG = LoggerFactory.getLogger(UploadPool.class);
 
-/** Bounds the table of offsets, which readers load whole. */
-private static final int MAX_ENTRIES = 1 << 18;
+    /** Bounds the table of offsets, which readers load whole. */
+    private static final int MAX_ENTRIES = 1 << 18;
 
-/** Limits what a thread reads and hashes in vain while uploads fail. */
-private static final int FAILED_BYTES_PER_MS = 8 << 10;
+    /** Limits what a thread reads and hashes in vain while uploads fail. */
+    private static final int FAILED_BYTES_PER_MS = 8 << 10;
 
-private static final long WARNING_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long WARNING_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-private record Task(UploadPool pool, Upload upload) implements Runnable {
-@Override
-public void run() { pool.run(upload); } }
+    private record Task(UploadPool pool, Upload upload) implements Runnable {
+        @Override
+        public void run() {
+            pool.run(upload);
+        }
+    }
 
-private final RaftStore log;
-private final TierStore tier;
-private final TierCounters counters;
-private final ThreadPoolExecutor threads;
+    private final RaftStore log;
+    private final TierStore tier;
+    private final TierCounters counters;
+    private final ThreadPoolExecutor threads;
 
-@SuppressWarnings("ThreadLocalUsage") // only this pool's threads use it, and an idle one ends
-private final ThreadLocal<ChunkWriter> writers;
+    @SuppressWarnings("ThreadLocalUsage") // only this pool's threads use it, and an idle one ends
+    private final ThreadLocal<ChunkWriter> writers;
 
-/** Shared while a thread reads the log: an interrupt would close the segment's channel for everyone. */
-private final ReadWriteLock reading = new ReentrantReadWriteLock();
+    /** Shared while a thread reads the log: an interrupt would close the segment's channel for everyone. */
+    private final ReadWriteLock reading = new ReentrantReadWriteLock();
 
-private volatile long nextWarningNanos = System.nanoTime();
+    private volatile long nextWarningNanos = System.nanoTime();
 
-UploadPool(RaftStore log, TierStore tier, ChunkPolicy policy, TierCounters counters) { this.log = log;
-this.tier = tier;
-this.counters = counters;
-writers = ThreadLocal.withInitial(() -> new ChunkWriter(policy.bytes()));
-int count = policy.concurrency(Runtime.getRuntime().maxMemory());
-threads = new ThreadPoolExecutor(count, count, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("tier-upload", true), new ThreadPoolExecutor.DiscardPolicy());
-threads.allowCoreThreadTimeOut(true); }
+    UploadPool(RaftStore log, TierStore tier, ChunkPolicy policy, TierCounters counters) {
+        this.log = log;
+        this.tier = tier;
+        this.counters = counters;
+        writers = ThreadLocal.withInitial(() -> new ChunkWriter(policy.bytes()));
+        int count = policy.concurrency(Runtime.getRuntime().maxMemory());
+        threads = new ThreadPoolExecutor(
+                count,
+                count,
+                30,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DefaultThreadFactory("tier-upload", true),
+                new ThreadPoolExecutor.DiscardPolicy());
+        threads.allowCoreThreadTimeOut(true);
+    }
 
-int concurrency() { return threads.getMaximumPoolSize(); }
+    int concurrency() {
+        return threads.getMaximumPoolSize();
+    }
 
-void submit(Upload upload) { threads.execute(new Task(this, upload)); }
+    void submit(Upload upload) {
+        threads.execute(new Task(this, upload));
+    }
 
-/** Keeps the queue bounded while the store blocks all threads and leaders change. */
-void purge() {
-for (Runnable queued : threads.getQueue()) {
-Upload upload = ((Task) queued).upload();
-if (!upload.isWanted()) { upload.abandoned = true;
-threads.remove(queued); } } }
+    /** Keeps the queue bounded while the store blocks all threads and leaders change. */
+    void purge() {
+        for (Runnable queued : threads.getQueue()) {
+            Upload upload = ((Task) queued).upload();
+            if (!upload.isWanted()) {
+                upload.abandoned = true;
+                threads.remove(queued);
+            }
+        }
+    }
 
-private void run(Upload upload) {
-ChunkWriter writer = writers.get();
-writer.reset();
-try {
-if (read(upload, writer) && upload.isWanted()) {
-upload.progressed.run();
-Chunk chunk = tier.put(upload.partition.id(), writer);
-counters.uploadedChunks.increment();
-counters.uploadedBytes.add(chunk.size());
-upload.stored = chunk; }
-} catch (IOException | RuntimeException e) { failed(upload, e);
-LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(writer.size() / FAILED_BYTES_PER_MS));
-} finally {
-if (upload.stored == null) { upload.abandoned = true; }
-upload.progressed.run(); } }
+    private void run(Upload upload) {
+        ChunkWriter writer = writers.get();
+        writer.reset();
+        try {
+            if (read(upload, writer) && upload.isWanted()) {
+                upload.progressed.run();
+                Chunk chunk = tier.put(upload.partition.id(), writer);
+                counters.uploadedChunks.increment();
+                counters.uploadedBytes.add(chunk.size());
+                upload.stored = chunk;
+            }
+        } catch (IOException | RuntimeException e) {
+            failed(upload, e);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(writer.size() / FAILED_BYTES_PER_MS));
+        } finally {
+            if (upload.stored == null) {
+                upload.abandoned = true;
+            }
+            upload.progressed.run();
+        }
+    }
 
-private boolean read(Upload upload, ChunkWriter writer) {
-reading.readLock().lock();
-try (ReplicaExport export = threads.isShutdown() || !upload.isWanted() ? null : log.export(upload.partition.id()).orElse(null)) {
-if (export == null) { return false; }
-long applied = upload.partition.status().appliedIndex();
-export.readRange(upload.firstIndex, Math.min(applied, upload.firstIndex + MAX_ENTRIES - 1), record -> writer.add(ChunkEntries.of(record)));
-upload.extent = new Upload.Extent(writer.lastIndex(), writer.size(), writer.lastIndex() < applied);
-return true;
-} finally { reading.readLock().unlock(); } }
+    private boolean read(Upload upload, ChunkWriter writer) {
+        reading.readLock().lock();
+        try (ReplicaExport export = threads.isShutdown() || !upload.isWanted()
+                ? null
+                : log.export(upload.partition.id()).orElse(null)) {
+            if (export == null) {
+                return false;
+            }
+            long applied = upload.partition.status().appliedIndex();
+            export.readRange(
+                    upload.firstIndex,
+                    Math.min(applied, upload.firstIndex + MAX_ENTRIES - 1),
+                    record -> writer.add(ChunkEntries.of(record)));
+            upload.extent = new Upload.Extent(writer.lastIndex(), writer.size(), writer.lastIndex() < applied);
+            return true;
+        } finally {
+            reading.readLock().unlock();
+        }
+    }
 
-private void failed(Upload upload, Exception cause) {
-if (threads.isShutdown() || !upload.isWanted()) { return; }
-counters.uploadFailures.increment();
-if (System.nanoTime() - nextWarningNanos >= 0) {
-nextWarningNanos = System.nanoTime() + WARNING_PAUSE_NANOS;
-LOG.warn("group {}: the upload from entry {} failed and will be retried: {}", upload.partition.id(), upload.firstIndex, cause.toString()); } }
+    private void failed(Upload upload, Exception cause) {
+        if (threads.isShutdown() || !upload.isWanted()) {
+            return;
+        }
+        counters.uploadFailures.increment();
+        if (System.nanoTime() - nextWarningNanos >= 0) {
+            nextWarningNanos = System.nanoTime() + WARNING_PAUSE_NANOS;
+            LOG.warn(
+                    "group {}: the upload from entry {} failed and will be retried: {}",
+                    upload.partition.id(),
+                    upload.firstIndex,
+                    cause.toString());
+        }
+    }
 
-/** Waits only briefly for the store. */
-@Override
-public void close() {
-reading.writeLock().lock();
-try { threads.shutdownNow(); } finally { reading.writeLock().unlock(); }
-awaitBriefly(threads); }
+    /** Waits only briefly for the store. */
+    @Override
+    public void close() {
+        reading.writeLock().lock();
+        try {
+            threads.shutdownNow();
+        } finally {
+            reading.writeLock().unlock();
+        }
+        awaitBriefly(threads);
+    }
 
-static void awaitBriefly(ExecutorService stopped) {
-try { if (!stopped.awaitTermination(2, TimeUnit.SECONDS)) { LOG.warn("stopping with a request to tier.store still in flight"); } }
-catch (InterruptedException e) { Thread.currentThread().interrupt(); } }
+    static void awaitBriefly(ExecutorService stopped) {
+        try {
+            if (!stopped.awaitTermination(2, TimeUnit.SECONDS)) {
+                LOG.warn("stopping with a request to tier.store still in flight");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
 }

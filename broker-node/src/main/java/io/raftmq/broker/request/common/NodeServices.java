@@ -1,5 +1,4 @@
 package io.raftmq.broker.request.common;
-import io.raftmq.broker.replica.archive.TierStore;
 
 import io.raftmq.broker.cluster.ImageWaits;
 import io.raftmq.broker.cluster.MetadataForwarder;
@@ -7,6 +6,7 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.disk.SendGate;
 import io.raftmq.broker.replica.host.Quarantine;
 import io.raftmq.broker.replica.runtime.Partitions;

@@ -1,11 +1,11 @@
 package io.raftmq.broker.replica.host;
-import io.raftmq.broker.replica.archive.TierStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.read.BatchReader;
 import io.raftmq.broker.replica.runtime.FakeGroup;
 import io.raftmq.broker.replica.runtime.LeaderContext;

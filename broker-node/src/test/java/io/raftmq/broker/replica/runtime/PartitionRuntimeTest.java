@@ -1,5 +1,4 @@
 package io.raftmq.broker.replica.runtime;
-import io.raftmq.broker.replica.archive.TierStore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +14,7 @@ import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.result.Received;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.read.BatchReader;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;

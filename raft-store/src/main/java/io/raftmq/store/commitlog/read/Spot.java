@@ -1,9 +1,9 @@
 package io.raftmq.store.commitlog.read;
-import io.raftmq.store.commitlog.api.LogRecord;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.commitlog.index.EntryPlace;
 import io.raftmq.store.commitlog.segment.Checksums;
 import io.raftmq.store.commitlog.segment.EntryTable;
@@ -44,10 +44,14 @@ record Spot(GroupId group, EntryPlace entry, long offset, int length) {
         return header != null && KindCode.kind(header.kind()) != null && header.payloadCrc() == Checksums.of(payload);
     }
 
-    boolean isIntactData(ByteBuffer headerBytes, ByteBuffer payload) { RecordHeader header = headerIn(headerBytes);
-return header != null && KindCode.kind(header.kind()) == LogRecord.Kind.DATA && header.payloadCrc() == Checksums.of(payload); }
+    boolean isIntactData(ByteBuffer headerBytes, ByteBuffer payload) {
+        RecordHeader header = headerIn(headerBytes);
+        return header != null
+                && KindCode.kind(header.kind()) == LogRecord.Kind.DATA
+                && header.payloadCrc() == Checksums.of(payload);
+    }
 
-Segment segment() {
+    Segment segment() {
         return entry.segment();
     }
 

@@ -79,7 +79,8 @@ class ClientJarTest {
                         .map(match -> match.group() + ".class")
                         // ApiKey names these only as type arguments, which it resolves when their API is used.
                         .filter(used -> !(name.endsWith("/ApiKey.class")
-                                && used.matches(".*/proto/((Adopt|Forward|Gateway|Recover)Re|DiskStatus|TierMarker).*")))
+                                && used.matches(
+                                        ".*/proto/((Adopt|Forward|Gateway|Recover)Re|DiskStatus|TierMarker).*")))
                         .filter(seen::add)
                         .forEach(pending::add);
             }
