@@ -292,6 +292,33 @@ groups:
           description: >-
             Raft timeouts are longer than usual, so a failover takes longer. Add CPU or reduce the load. See docs/operations/recovery.md.
 
+      - alert: RaftmqTierStoreFailing
+        expr: raftmq_tier_store_failing > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} cannot use the object store
+          description: >-
+            Readers of archived messages wait, and the disk fills. "raftmq doctor" shows the cause. See docs/operations/tiered-storage.md.
+
+      - alert: RaftmqTierUploadsLate
+        expr: raftmq_tier_upload_lag_seconds > on (job, instance) group_left raftmq_tier_chunk_age_seconds + 900
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Messages of topic {{ $labels.topic }} have waited {{ $value | humanizeDuration }} for their upload
+          description: >-
+            This is normal while a newly tiered topic uploads its history. Otherwise check the object store: once the disks are short
+            of space, sends to the topic are refused.
+
+      - alert: RaftmqTierObjectsDamaged
+        expr: raftmq_tier_damaged_objects > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.instance }} found archived objects missing or corrupt
+          description: >-
+            Consumers stop at their messages. "raftmq doctor" names the objects. See docs/operations/tiered-storage.md.
+
       - alert: RaftmqOpenFiles
         expr: process_files_open_files{job=~"raftmq.*"} / process_files_max_files > 0.8
         for: 5m

@@ -118,7 +118,14 @@ metrics:
     enabled: false
     labels: {}
 
-# The nodes' service account, through which raftmq backup in a node's pod gets a cloud role.
+# Tiered storage. For S3, put tier.store and the tier.s3 settings into config. See docs/operations/tiered-storage.md.
+tier:
+  # A Secret with the entry keys, for tier.s3.keys-file. A cloud role needs none.
+  existingSecret: ""
+  # Instead of S3: a ReadWriteMany claim that all nodes mount as tier.store.
+  existingClaim: ""
+
+# The nodes' service account, through which tiered storage and raftmq backup in a node's pod get a cloud role.
 serviceAccount:
   create: false
   name: "" # empty: the StatefulSet's name if it is created, else the namespace's default

@@ -26,6 +26,16 @@ access.key-file: /etc/raftmq/key/cluster.key
 {{ $port }}.tls.authority: /etc/raftmq/{{ $port }}-tls/ca.crt
 {{- end }}
 {{- end }}
+{{- $store := get .Values.config "tier.store" | toString }}
+{{- if and (or $store (.Values.tier).existingSecret) (not (hasPrefix "s3://" $store)) }}
+{{- fail "tier.store in config must be s3://BUCKET/PREFIX; for a shared directory, set only tier.existingClaim" }}
+{{- end }}
+{{- if (.Values.tier).existingClaim }}
+tier.store: /var/lib/raftmq-tier
+{{- end }}
+{{- if (.Values.tier).existingSecret }}
+tier.s3.keys-file: /etc/raftmq/tier-keys/keys
+{{- end }}
 {{- with .Values.external }}
 {{- if .enabled }}
 listeners: external

@@ -12,6 +12,9 @@
 {{- fail (printf "confirmScaleIn is %d, but replicas is %d. Set confirmScaleIn=0 when you add nodes" (int .Values.confirmScaleIn) $replicas) }}
 {{- end }}
 {{- $secrets := include "raftmq.nodeSecrets" . | fromYaml }}
+{{- with (.Values.tier).existingSecret }}
+{{- $_ := set $secrets "tier-keys" . }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -130,9 +133,15 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/raftmq}
             - {name: config, mountPath: /etc/raftmq/config, readOnly: true}
+            {{- if (.Values.tier).existingClaim }}
+            - {name: tier, mountPath: /var/lib/raftmq-tier}
+            {{- end }}
             {{- include "raftmq.mounts" $secrets | nindent 12 }}
       volumes:
         - {name: config, configMap: {name: {{ $name }}}}
+        {{- with (.Values.tier).existingClaim }}
+        - {name: tier, persistentVolumeClaim: {claimName: {{ quote . }}}}
+        {{- end }}
         {{- include "raftmq.volumes" $secrets | nindent 8 }}
   volumeClaimTemplates:
     - apiVersion: v1

@@ -298,7 +298,8 @@ final class NodeAssembly {
                 disk,
                 pressure,
                 counters,
-                network.links())));
+                network.links(),
+                tier)));
         stats.countConnections("native", () -> network.server().clients().size());
         return new Hosting(
                 agent,

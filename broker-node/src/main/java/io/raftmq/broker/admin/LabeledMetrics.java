@@ -43,6 +43,7 @@ final class LabeledMetrics implements MultiCollector {
         addElections(families);
         addRefusals(families);
         SpaceMetrics.add(families, node);
+        TierMetrics.addCounters(families, node.counters().tier());
         List<PartitionStats> led = List.of();
         try {
             ClusterStats local = node.stats().local().get(WAIT_SECONDS, TimeUnit.SECONDS);
@@ -62,6 +63,7 @@ final class LabeledMetrics implements MultiCollector {
         List<UsageRows.TopicRow> topics = rows.topics();
         List<UsageRows.ConsumerRow> consumers = rows.consumers();
         UsageMetrics.addTopics(to, topics, local.timeMs());
+        TierMetrics.addTopics(to, topics, local.timeMs());
         UsageMetrics.addConsumers(to, consumers);
         if (node.config().rocketMq().metrics()) {
             RocketMqNames.add(to, node.config(), topics, consumers);
@@ -71,6 +73,7 @@ final class LabeledMetrics implements MultiCollector {
     }
 
     private static void addNode(Families to, NodeStats self) {
+        TierMetrics.addHealth(to, self.report());
         Map<Labels, Integer> connections = new HashMap<>();
         self.report()
                 .getConnectionsList()

@@ -16,5 +16,6 @@ public final class TierCounters {
     public final LongAdder cacheMisses = new LongAdder();
     public final LongAdder deletedObjects = new LongAdder();
     public final LongAdder damagedObjects = new LongAdder();
+    public final DamagedObjects damaged = new DamagedObjects(System::nanoTime);
     public final AtomicLong cacheBytes = new AtomicLong();
 }

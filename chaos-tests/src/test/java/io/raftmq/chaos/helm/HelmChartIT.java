@@ -51,6 +51,23 @@ class HelmChartIT {
     }
 
     @Test
+    void theTiersKeysOrVolumeAreMounted() throws Exception {
+        shell = controlPlane.namespace("tier");
+        Files.writeString(shell.directory().resolve("values.yaml"), example("Tiered storage"));
+        String template = "helm template raftmq deploy/helm/raftmq --set tls.raft.mode=off ";
+        assertThat(run(template + "-f values.yaml"))
+                .contains(
+                        "tier.store=s3://history/raftmq",
+                        "secretName: \"s3-keys\"",
+                        "mountPath: /etc/raftmq/tier-keys",
+                        "RAFTMQ_TIER_S3_KEYS_FILE");
+        assertThat(run(template + "--set tier.existingClaim=shared"))
+                .contains("claimName: \"shared\"", "mountPath: /var/lib/raftmq-tier", "RAFTMQ_TIER_STORE");
+        isRefused("tier.existingClaim=shared", "config has tier.store");
+        isRefused("'config.tier\\.store=/tmp'", "must be s3://");
+    }
+
+    @Test
     void theApiServerAdmitsTheChartAndAnUpgradeKeepsItsSecrets() throws Exception {
         shell = controlPlane.namespace("admission");
         shell.create(customResource("ServiceMonitor") + "---\n" + customResource("PrometheusRule"));

@@ -6,6 +6,7 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicSettings;
 import java.lang.reflect.RecordComponent;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +69,8 @@ final class TopicDeclarations implements SmartInitializingSingleton {
 
     private static void warnIfDifferent(
             RaftMqTopic topic, String setting, @Nullable Object declared, @Nullable Object actual) {
-        if (declared != null && !declared.equals(actual)) {
+        boolean bothOff = actual == null && setting.equals("localRetention") && Duration.ZERO.equals(declared);
+        if (declared != null && !bothOff && !declared.equals(actual)) {
             LOG.warn(
                     "topic {} exists and keeps its {} of {}, although its bean declares {}",
                     topic.name(),

@@ -121,7 +121,15 @@ final class UsageCalls {
                 answer.getGroupsList().stream()
                         .map(group ->
                                 new PartitionUsage.Group(group.getGroup(), group.getLag(), group.getDeadLetters()))
-                        .toList());
+                        .toList(),
+                answer.hasLocalBytes()
+                        ? new PartitionUsage.Tier(
+                                answer.getLocalBytes(),
+                                answer.getArchivedBytes(),
+                                answer.getUnarchivedBytes(),
+                                Duration.ofMillis(answer.getUploadLagMs()),
+                                answer.getTierFailure())
+                        : null);
     }
 
     boolean deleteOffsets(String group) {

@@ -81,11 +81,13 @@ final class Descriptions {
         return "topic " + topic.name() + " (uid " + Long.toHexString(topic.uid()) + ")"
                 + ", replicas " + settings.replicationFactor()
                 + ", retention " + retention(settings.retention())
-                + ", retention bytes " + settings.retentionBytes()
+                + ", retention bytes " + settings.retentionBytes() + TierText.settings(settings)
                 + ", flush " + settings.flush()
                 + ", max message bytes " + settings.maxMessageBytes()
                 + ", dedupe window " + retention(settings.dedupeWindow())
-                + (settings.diskFullPolicy() == null ? "" : ", disk-full policy " + settings.diskFullPolicy())
+                + (settings.diskFullPolicy() == null || settings.localRetention() != null
+                        ? ""
+                        : ", disk-full policy " + settings.diskFullPolicy())
                 + (inherited == null ? "" : ", disk-full policy " + inherited + " (inherited)")
                 + (settings.dedupeRetries() == null ? "" : ", dedupe retries")
                 + (settings.permission() == null ? "" : ", permission " + settings.permission()) + "\n"

@@ -2,21 +2,26 @@ package io.raftmq.client.cli;
 
 import io.raftmq.client.Admin;
 import io.raftmq.client.NodeSettings;
+import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.ops.UsageTotals;
 import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.ops.json.TopicJson;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The disk-full policy of a topic that sets none. It is a setting of each partition's leader. */
 final class InheritedPolicy {
     private InheritedPolicy() {}
 
-    /** The topic's description with that policy. */
-    static Shown describe(Admin admin, TopicDescription topic) {
-        String policy = topic.settings().diskFullPolicy() == null ? ofLeaders(admin, topic) : null;
+    /** The topic's description with that policy, unless it is tiered: a full disk then deletes nothing. */
+    static Shown describe(Admin admin, TopicDescription topic, @Nullable UsageTotals usage) {
+        PartitionUsage.Tier tier = usage == null ? null : usage.tier();
+        boolean tiered = topic.settings().localRetention() != null || (tier != null && tier.archivedBytes() > 0);
+        String policy = topic.settings().diskFullPolicy() == null && !tiered ? ofLeaders(admin, topic) : null;
         return Shown.of(
                 Descriptions.text(topic, policy),
                 Json.plus(TopicJson.TOPIC.json(topic), "inheritedDiskFullPolicy", policy));

@@ -79,7 +79,9 @@ final class TopicCommand {
             if (replicas != null) {
                 wanted = wanted.withReplicationFactor(replicas);
             }
-            TopicOps.create(admin, name, partitions, wanted, ifNotExists);
+            TopicOps.create(admin, name, partitions, wanted, ifNotExists)
+                    .flatMap(created -> TierText.shortRetention(settings(settings), created.settings()))
+                    .ifPresent(root::warn);
             return Descriptions.topic(Leaders.await(admin, name, root.timeout()));
         });
     }
@@ -96,7 +98,7 @@ final class TopicCommand {
     @Command(
             description =
                     "Shows a topic's settings, leaders and replicas. For an administrator, --details or a terminal adds"
-                            + " offsets, sizes and consumer groups; --json always does.")
+                            + " offsets, sizes and consumer groups; --json and a tiered topic always do.")
     int describe(
             @Parameters(paramLabel = "TOPIC", description = "Topic name") String name,
             @Option(
@@ -105,12 +107,15 @@ final class TopicCommand {
                     boolean details) {
         return root.show(admin -> {
             TopicDescription topic = TopicOps.existing(admin, name);
-            boolean wanted = details || root.json() || root.terminal().out();
+            boolean wanted = details
+                    || topic.settings().localRetention() != null
+                    || root.json()
+                    || root.terminal().out();
             UsageTotals usage = wanted ? Usage.ifAvailable(root, admin, List.of(name)) : null;
             if (details && usage == null) {
                 root.warn("offsets, sizes and groups need an administrator, and brokers that report them");
             }
-            Shown described = InheritedPolicy.describe(admin, topic);
+            Shown described = InheritedPolicy.describe(admin, topic, usage);
             return usage == null ? described : Usage.addedTo(described, usage);
         });
     }
@@ -149,6 +154,7 @@ final class TopicCommand {
                             .orElse(0);
             TopicDescription topic = TopicOps.alter(client.admin(), name, partitions, settings(settings), replicas);
             root.print(Descriptions.topic(topic));
+            TierText.shortRetention(settings(settings), topic.settings()).ifPresent(root::warn);
             if (before > 0 && partitions > before) {
                 root.warn(
                         "partition keys and queue selectors now map to other partitions, so a key's new messages can overtake"
@@ -166,7 +172,7 @@ final class TopicCommand {
         return ExitCodes.OK;
     }
 
-    @Command(description = "Deletes a topic with all its messages.")
+    @Command(description = "Deletes a topic with all its messages, including archived ones.")
     int delete(
             @Parameters(paramLabel = "TOPIC", description = "Topic name") String name, @Mixin DeletionOptions options)
             throws IOException {

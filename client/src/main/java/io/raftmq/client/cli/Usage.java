@@ -107,7 +107,8 @@ final class Usage {
         totals.groups().forEach((name, group) -> lags.row(name, group.lag(), group.deadLetters()));
         Map<Object, @Nullable Object> json = new LinkedHashMap<>((Map<?, ?>) described.json());
         json.putAll(TopicJson.USAGE.json(totals));
-        String added = "\n\n" + offsets + (totals.groups().isEmpty() ? "" : "\n\n" + lags);
+        String added =
+                "\n\n" + offsets + TierText.usage(totals) + (totals.groups().isEmpty() ? "" : "\n\n" + lags);
         return Shown.of(described.text() + added, json);
     }
 }

@@ -94,6 +94,7 @@ public final class Checks {
             versions.computeIfAbsent(report.getVersion(), version -> new ArrayList<>())
                     .add(id);
             new HostChecks(report, findings).run(node.getMaxReplicas(), nowMs);
+            TierChecks.checkNode(report, metadata, nowMs, findings);
         } else if (facts.status() == NodeFacts.Status.OLDER_RELEASE) {
             versions.computeIfAbsent("an older release", version -> new ArrayList<>())
                     .add(id);

@@ -111,6 +111,25 @@ class ChecksTest {
     }
 
     @Test
+    void theTiersStoreUploadsAndObjectsAreChecked() {
+        assertThat(with(r -> r.setTierFailure("403"))).containsExactly("WARNING tier-store");
+        assertThat(with(r -> r.addTierDamagedObjects("7-0/log"))).containsExactly("CRITICAL tier-damage");
+        long due = NOW - DAY - Duration.ofMinutes(15).toMillis();
+        assertThat(with(r -> r.setTierChunkAgeMs(DAY)
+                        .addPartitionsBuilder()
+                        .setTopicUid(7)
+                        .setOldestUnarchivedMs(due)))
+                .isEmpty();
+        assertThat(with(r -> r.setTierChunkAgeMs(DAY)
+                        .addPartitionsBuilder()
+                        .setTopicUid(7)
+                        .setOldestUnarchivedMs(due - 1)))
+                .containsExactly("WARNING tier-lag");
+        assertThat(Checks.run(metadata.build(), nodes, NOW).findings().get(0).problem())
+                .endsWith("orders");
+    }
+
+    @Test
     void aLimitIsReportedOnceFrom80Percent() {
         LimitUse.Builder use =
                 LimitUse.newBuilder().setLimit("replicas").setMax(100).setUnit("things");

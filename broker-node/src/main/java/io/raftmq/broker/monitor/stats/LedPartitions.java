@@ -184,6 +184,7 @@ final class LedPartitions {
             }
         }
         dropOutdatedHolding(all, id, image);
+        image.topic(id.topicUid()).ifPresent(topic -> TierFigures.applySetting(topic, all));
         if (state.getDormantGroups() > 0) {
             delivered.clear(); // a dormant group would be shown as not started
         }

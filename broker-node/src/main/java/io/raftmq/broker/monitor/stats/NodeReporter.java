@@ -59,6 +59,7 @@ final class NodeReporter {
         NodeReport.Builder report = NodeReport.newBuilder();
         report.addAllPartitions(partitions.collect(image));
         addDisk(report);
+        TierFigures.addStore(node, image, report);
         report.addAllLimits(limits.sample(image, report.getLogBytes() + report.getStateBytes()));
         report.getDiskBuilder().addAllEarlyDeletions(SpaceLosses.of(report.getPartitionsList(), image));
         Runtime jvm = Runtime.getRuntime();

@@ -164,6 +164,7 @@ final class PartitionReader {
                     .setOldestStoreTimeMs(storeTime(machine, machine.logStartOffset()))
                     .setPendingTimers(status.pendingTimers())
                     .setOpenTransactions(status.openTransactions());
+            TierFigures.read(machine.archive(), state);
             readGroups(leader);
         }
 

@@ -4,6 +4,7 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.disk.DiskPressure;
 import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.broker.replica.host.Quarantine;
@@ -23,4 +24,5 @@ public record StatsSources(
         DiskWatch disk,
         DiskPressure pressure,
         BrokerCounters counters,
-        PeerLinks links) {}
+        PeerLinks links,
+        TierStore tier) {}

@@ -3,6 +3,7 @@ package io.raftmq.broker.monitor.stats;
 import io.raftmq.client.wire.proto.LedPartition;
 import io.raftmq.meta.model.Topic;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
@@ -14,6 +15,9 @@ import java.util.function.ToLongFunction;
  */
 public record TopicStats(
         Topic topic, List<PartitionStats> partitions, List<SubscriptionStats> groups, Backlog backlog, Rates rates) {
+    /** @param lagSeconds the age of the oldest message that waits for its upload */
+    public record Tier(long localBytes, long archivedBytes, long unarchivedBytes, double lagSeconds) {}
+
     public String name() {
         return topic.name();
     }
@@ -42,8 +46,26 @@ public record TopicStats(
 
     /** The store time of the oldest retained message; 0 if there is none. */
     public long oldestStoreTimeMs() {
+        return earliest(LedPartition::getOldestStoreTimeMs);
+    }
+
+    /** Empty unless the topic is or was tiered. */
+    public Optional<Tier> tier(long nowMs) {
+        if (!topic.wasTiered()) {
+            return Optional.empty();
+        }
+        long oldestMs = earliest(LedPartition::getOldestUnarchivedMs);
+        return Optional.of(new Tier(
+                sum(LedPartition::getLocalBytes),
+                sum(LedPartition::getArchivedBytes),
+                sum(LedPartition::getUnarchivedBytes),
+                oldestMs == 0 ? 0 : Math.max(0, nowMs - oldestMs) / 1_000.0));
+    }
+
+    private long earliest(ToLongFunction<LedPartition> time) {
         return partitions.stream()
-                .mapToLong(partition -> partition.report().getOldestStoreTimeMs())
+                .map(PartitionStats::report)
+                .mapToLong(time)
                 .filter(timeMs -> timeMs > 0)
                 .min()
                 .orElse(0);

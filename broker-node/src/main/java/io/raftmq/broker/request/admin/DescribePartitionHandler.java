@@ -3,6 +3,8 @@ package io.raftmq.broker.request.admin;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.query.Archive;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.runtime.LagRule;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Subscribers;
@@ -21,8 +23,10 @@ import java.util.TreeSet;
 final class DescribePartitionHandler implements ApiHandler<DescribePartitionRequest> {
 
     private final PartitionLookup partitions;
+    private final TierStore tier;
 
-    DescribePartitionHandler(PartitionLookup partitions) {
+    DescribePartitionHandler(PartitionLookup partitions, TierStore tier) {
+        this.tier = tier;
         this.partitions = partitions;
     }
 
@@ -31,11 +35,14 @@ final class DescribePartitionHandler implements ApiHandler<DescribePartitionRequ
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submitAfterReadBarrier(
-                    call, leader -> call.answer(describe(leader.machine(), partitions.image(), request.getTopicUid())));
+                    call,
+                    leader -> call.answer(
+                            describe(leader.machine(), partitions.image(), request.getTopicUid(), leader.nowMs())));
         }
     }
 
-    private static DescribePartitionResponse describe(PartitionMachine machine, MetadataImage image, long topicUid) {
+    private DescribePartitionResponse describe(
+            PartitionMachine machine, MetadataImage image, long topicUid, long nowMs) {
         DescribePartitionResponse.Builder answer = DescribePartitionResponse.newBuilder()
                 .setLogStartOffset(machine.logStartOffset())
                 .setEndOffset(machine.endOffset())
@@ -56,6 +63,24 @@ final class DescribePartitionHandler implements ApiHandler<DescribePartitionRequ
                             + rule.delayed(machine.waiting().pendingTimers()))
                     .setDeadLetters(machine.deadLetters().held(group)));
         }
+        image.topic(topicUid)
+                .filter(Topic::wasTiered)
+                .ifPresent(tiered -> addTier(
+                        answer,
+                        machine.archive(),
+                        tiered.config().localRetention().isOn(),
+                        nowMs));
         return answer.build();
+    }
+
+    private void addTier(DescribePartitionResponse.Builder to, Archive archive, boolean uploads, long nowMs) {
+        to.setLocalBytes(archive.localBytes()).setArchivedBytes(archive.archivedBytes());
+        long oldestMs = uploads ? archive.oldestUnarchivedMs() : 0;
+        if (oldestMs > 0) {
+            to.setUnarchivedBytes(archive.unarchivedBytes()).setUploadLagMs(Math.max(0, nowMs - oldestMs));
+        }
+        if (uploads || !archive.isEmpty()) {
+            to.setTierFailure(tier.isConfigured() ? tier.lastFailure() : "tier.store is not set on the leader");
+        }
     }
 }

@@ -31,7 +31,9 @@ public final class MetadataHandlers {
                         node.counters().refusals()));
         CreateTopicHandler createTopic =
                 new CreateTopicHandler(forwarder, node.images(), node.config().topicDefaults());
-        table.put(ApiKey.CREATE_TOPIC, createTopic);
+        TierPrecondition tier = new TierPrecondition(node);
+        table.put(ApiKey.CREATE_TOPIC, tier.beforeCreate(createTopic));
+        table.put(ApiKey.ALTER_TOPIC, tier.beforeAlter(new MetadataGroupHandler<>(ApiKey.ALTER_TOPIC, forwarder)));
         table.put(ApiKey.METADATA, new MetadataHandler(node.meta(), createTopic, node.partitions()));
         table.put(
                 ApiKey.TRANSFER_LEADER,

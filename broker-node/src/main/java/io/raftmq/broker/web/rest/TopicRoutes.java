@@ -28,6 +28,12 @@ final class TopicRoutes {
     private static final List<Field> SETTINGS = List.of(
             Field.of("retention:duration", "How long messages are kept, or `none` for no limit"),
             Field.of("retentionBytes:size", "The size retained per partition, or `none` for no limit"),
+            Field.of(
+                    "localRetention:duration",
+                    "Turns tiered storage on: older messages are kept only in the object store. `off` stops uploads; `none` leaves only the size limit"),
+            Field.of(
+                    "localRetentionBytes:size",
+                    "Turns tiered storage on: the size kept on local disks per partition, or `none` for no size limit"),
             Field.of("flush", "`SYNC` or `ASYNC`"),
             Field.of("maxMessageBytes:size", "The maximum message size"),
             Field.of("dedupeWindow:duration", "How long dedupe keys are retained"),

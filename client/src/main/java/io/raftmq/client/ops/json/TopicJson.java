@@ -48,6 +48,8 @@ public final class TopicJson {
             .with("replicationFactor", INT, TopicSettings::replicationFactor)
             .with("retentionMs", MILLIS, TopicSettings::retention)
             .with("retentionBytes", INT, TopicSettings::retentionBytes)
+            .with("localRetentionMs", MILLIS.orNull(), TopicSettings::localRetention)
+            .with("localRetentionBytes", INT.orNull(), TopicSettings::localRetentionBytes)
             .with("flush", TEXT, TopicSettings::flush)
             .with("maxMessageBytes", INT, TopicSettings::maxMessageBytes)
             .with("dedupeWindowMs", MILLIS.orNull(), TopicSettings::dedupeWindow)
@@ -67,11 +69,19 @@ public final class TopicJson {
             .including(SETTINGS, TopicDescription::settings)
             .with("partitions", PLACEMENT.list(), TopicJson::placements);
 
+    private static final Shape<PartitionUsage.Tier> TIER = new Shape<PartitionUsage.Tier>("TierUsage")
+            .with("localBytes", INT, PartitionUsage.Tier::localBytes)
+            .with("archivedBytes", INT, PartitionUsage.Tier::archivedBytes)
+            .with("unarchivedBytes", INT, PartitionUsage.Tier::unarchivedBytes)
+            .with("uploadLagMs", MILLIS, PartitionUsage.Tier::uploadLag)
+            .with("storeFailure", TEXT, PartitionUsage.Tier::storeFailure);
+
     private static final Shape<PartitionUsage> OFFSETS = new Shape<PartitionUsage>("TopicOffsets")
             .with("partition", INT, usage -> usage.partition().partition())
             .with("logStartOffset", ID, PartitionUsage::logStartOffset)
             .with("endOffset", ID, PartitionUsage::endOffset)
-            .with("bytes", INT, PartitionUsage::bytes);
+            .with("bytes", INT, PartitionUsage::bytes)
+            .optional("tier", TIER.type(), PartitionUsage::tier);
 
     private static final Shape<PartitionUsage.Group> GROUP = new Shape<PartitionUsage.Group>("TopicGroup")
             .with("group", TEXT, PartitionUsage.Group::name)
@@ -81,6 +91,7 @@ public final class TopicJson {
     public static final Shape<UsageTotals> USAGE = new Shape<UsageTotals>()
             .with("messages", INT, UsageTotals::messages)
             .with("bytes", INT, UsageTotals::bytes)
+            .optional("tier", TIER.type(), UsageTotals::tier)
             .with("offsets", OFFSETS.list(), UsageTotals::partitions)
             .with("groups", GROUP.list(), usage -> usage.groups().values());
 

@@ -17,6 +17,7 @@ import io.raftmq.broker.web.console.view.RefusalNotices;
 import io.raftmq.broker.web.console.view.Tone;
 import io.raftmq.client.doctor.HostChecks;
 import io.raftmq.client.doctor.SpaceChecks;
+import io.raftmq.client.doctor.TierChecks;
 import io.raftmq.client.wire.proto.EarlyDeletion;
 import io.raftmq.client.wire.proto.NodeReport;
 import java.util.ArrayList;
@@ -82,6 +83,7 @@ final class Problems {
             return;
         }
         checkSpace(report, link);
+        checkTier(report, link, nowMs);
         if (HostChecks.hasHungDisk(report)) {
             add(
                     Tone.BAD,
@@ -136,6 +138,23 @@ final class Problems {
                     label("problem.waiting", id, SpaceChecks.waitingReplicas(report)),
                     link,
                     "problem.waitingAdvice");
+        }
+    }
+
+    private void checkTier(NodeReport report, String link, long nowMs) {
+        int id = report.getNodeId();
+        int overdue = TierChecks.overdue(report, nowMs).size();
+        if (!report.getTierFailure().isEmpty()) {
+            add(Tone.WARN, label("problem.tierStore", id, report.getTierFailure()), link, "problem.tierStoreAdvice");
+        } else if (overdue > 0) {
+            add(Tone.WARN, label("problem.tierLag", id, overdue), link, "problem.tierLagAdvice");
+        }
+        if (report.getTierDamagedObjectsCount() > 0) {
+            add(
+                    Tone.BAD,
+                    label("problem.tierDamage", id, report.getTierDamagedObjects(0)),
+                    link,
+                    "problem.tierDamageAdvice");
         }
     }
 

@@ -34,11 +34,14 @@ public final class TopicActions {
     private static final Field PARTITIONS = Field.line("partitions", "col.partitions", "4");
     private static final Field REPLICAS = Field.line("replicas", "col.replicas", "");
     private static final Field[] SETTINGS = {
-        Field.line("retention", "col.retention", "3d"), Field.line("retention-bytes", "topic.retentionBytes", "none"),
+        Field.line("retention", "col.retention", "3d"),
+        Field.line("retention-bytes", "topic.retentionBytes", "none"),
+        Field.line("local-retention", "tier.retention", "off"),
+        Field.line("local-retention-bytes", "tier.retentionBytes", "none"),
         Field.select("flush", "topic.flush", "", "SYNC", "ASYNC"),
-                Field.line("max-message-bytes", "topic.maxMessage", "4MiB"),
+        Field.line("max-message-bytes", "topic.maxMessage", "4MiB"),
         Field.line("dedupe-window", "topic.dedupe", "4h"),
-                Field.select("disk-full-policy", "topic.diskFull", "", "DEFAULT", "DELETE", "REFUSE")
+        Field.select("disk-full-policy", "topic.diskFull", "", "DEFAULT", "DELETE", "REFUSE")
     };
 
     static final Action CREATE = new Action(

@@ -30,9 +30,11 @@ import io.raftmq.broker.web.console.view.Tone;
 import io.raftmq.broker.web.http.HttpError;
 import io.raftmq.client.wire.text.Durations;
 import io.raftmq.client.wire.text.Sizes;
+import io.raftmq.meta.model.LocalRetention;
 import io.raftmq.meta.model.RetentionTimes;
 import io.raftmq.meta.model.TopicConfig;
 import java.time.Duration;
+import java.util.Optional;
 
 /** The list of topics, and one topic. */
 public final class TopicPages {
@@ -80,6 +82,10 @@ public final class TopicPages {
         TopicStats topic = cluster.topic(name).orElseThrow(() -> HttpError.notFound("there is no topic " + name));
         TopicConfig config = topic.topic().config();
         String diskFull = config.diskFullPolicy().name().replace("DISK_FULL_", "");
+        LocalRetention local = config.localRetention();
+        Optional<TopicStats.Tier> tier = topic.tier(cluster.timeMs());
+        boolean tiered =
+                local.isOn() || tier.filter(sizes -> sizes.archivedBytes() > 0).isPresent();
         String flush = config.syncBeforeAck() ? "SYNC" : "ASYNC";
         Page page = new Page(Section.TOPICS, text(name))
                 .offer(
@@ -98,6 +104,10 @@ public final class TopicPages {
                                 Durations.format(Duration.ofMillis(config.retentionMs())),
                                 "retention-bytes",
                                 Sizes.format(config.retentionBytes()),
+                                "local-retention",
+                                local.isOn() ? Durations.format(Duration.ofMillis(local.ms())) : "",
+                                "local-retention-bytes",
+                                local.isOn() ? Sizes.format(local.bytes()) : "",
                                 "flush",
                                 flush,
                                 "max-message-bytes",
@@ -138,7 +148,7 @@ public final class TopicPages {
                     rate(group.rates().messagesOut()));
         }
         String waiting = Links.with("/waiting", "topic", name);
-        return page.add(Block.Facts.tiles()
+        page.add(Block.Facts.tiles()
                         .and("nav.messages", count(topic.messages()))
                         .and("col.size", bytes((double) topic.bytes()))
                         .and("col.messagesIn", rate(topic.rates().messagesIn()))
@@ -146,8 +156,9 @@ public final class TopicPages {
                         .and("col.timers", count(topic.pendingTimers()).to(waiting))
                         .and("col.transactions", count(topic.openTransactions()).to(waiting)))
                 .add(Block.Charts.over(history.topic(name), true))
-                .add(groups)
-                .add(PartitionTable.of(topic.partitions().stream()))
+                .add(groups);
+        tier.ifPresent(sizes -> page.add(TierFacts.of(sizes, local)));
+        return page.add(PartitionTable.of(topic.partitions().stream()))
                 .add(Block.Facts.titled("settings", "col.settings")
                         .and("col.replicas", count(config.replicationFactor()))
                         .and("col.retention", seconds(RetentionTimes.of(cluster.image(), topic.topic()) / 1_000.0))
@@ -159,7 +170,11 @@ public final class TopicPages {
                         .and("topic.flush", text(flush))
                         .and("topic.maxMessage", bytes(config.maxMessageBytes()))
                         .and("topic.dedupe", seconds(config.dedupeWindowMs() / 1_000.0))
-                        .and("topic.diskFull", config.mayDeleteConsumed() ? text(diskFull) : label("topic.neverEarly"))
+                        .and(
+                                "topic.diskFull",
+                                tiered
+                                        ? label("tier.neverEarly")
+                                        : config.mayDeleteConsumed() ? text(diskFull) : label("topic.neverEarly"))
                         .and("topic.oldest", time(topic.oldestStoreTimeMs())));
     }
 
