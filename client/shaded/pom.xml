@@ -161,7 +161,7 @@
                     <!-- Only nodes exchange these messages. -->
                     <exclude>%regex[io.raftmq.client.wire.proto.(Raftmq)?Recover.*]</exclude>
                     <exclude>%regex[io.raftmq.client.wire.proto.(RaftmqDisk|DiskLevel|DiskStatus|TierMarker|TrimTarget|ReplicaName|RaftmqForward|ForwardRequest).*]</exclude>
-                    <exclude>%regex[io.raftmq.client.wire.proto.(RaftmqTakeover|Adopt|RaftmqGateway|Gateway|Traffic(Re|Figures|Window)).*]</exclude>
+                    <exclude>%regex[io.raftmq.client.wire.proto.(RaftmqArchiveCleanup|ArchivePurged|RaftmqTakeover|Adopt|RaftmqGateway|Gateway|Traffic(Re|Figures|Window)).*]</exclude>
                   </excludes>
                 </filter>
                 <filter>

@@ -49,6 +49,8 @@ import io.raftmq.broker.replica.read.BatchReader;
 import io.raftmq.broker.replica.runtime.PartitionLoops;
 import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.broker.replica.runtime.RuntimeServices;
+import io.raftmq.broker.replica.tier.ArchiveScrub;
+import io.raftmq.broker.replica.tier.TierCleanup;
 import io.raftmq.broker.replica.tier.TierService;
 import io.raftmq.broker.request.Dispatcher;
 import io.raftmq.broker.request.Handlers;
@@ -244,8 +246,8 @@ final class NodeAssembly {
         Partitions partitions = new Partitions();
         TierStore tier = TierService.store(config, counters.tier(), meta::image, storage.metaForwarder());
         ClusterDisks disks = new ClusterDisks(config.nodeId(), meta::image, System::nanoTime);
-        DiskPressure pressure =
-                closing.add(new DiskPressure(disk, disks, store, partitions, network.links(), settings, meta::image));
+        DiskPressure pressure = closing.add(
+                new DiskPressure(disk, disks, store, partitions, network.links(), settings, tier, meta::image));
         pressure.start(new StartReserve(config.dataDir(), config.storage().segmentBytes()));
         Quarantine quarantine = new Quarantine(config.nodeId(), store::localGroups, meta::image);
         NodeAgent agent = closing.add(
@@ -278,6 +280,10 @@ final class NodeAssembly {
                 meta::image,
                 agent::epoch));
         if (tier.isConfigured()) {
+            closing.add(new TierCleanup(config, tier, partitions, meta, counters.tier()))
+                    .start();
+            store.scrubber()
+                    .endPassesWith(closing.add(new ArchiveScrub(tier, partitions, meta::image, counters.tier())));
             closing.add(new TierService(config, tier, store, partitions, meta::image, counters.tier()))
                     .start();
         }
@@ -316,7 +322,7 @@ final class NodeAssembly {
                         counters,
                         tier,
                         quotas,
-                        new SendGate(disk, disks),
+                        new SendGate(disk, disks, tier),
                         disk::usedPercent,
                         network.server()::openConnections,
                         System::nanoTime),

@@ -33,6 +33,8 @@ import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.AlterTopicResponse;
 import io.raftmq.client.wire.proto.AlterUserRequest;
 import io.raftmq.client.wire.proto.AlterUserResponse;
+import io.raftmq.client.wire.proto.ArchivePurgedRequest;
+import io.raftmq.client.wire.proto.ArchivePurgedResponse;
 import io.raftmq.client.wire.proto.AuthenticateRequest;
 import io.raftmq.client.wire.proto.AuthenticateResponse;
 import io.raftmq.client.wire.proto.AwaitAssignmentRequest;
@@ -383,6 +385,8 @@ public final class ApiKey<Q extends Message, A extends Message> {
     public static final ApiKey<DiskStatus, DiskStatus> DISK_STATUS = api(200, NODE, INTERNAL, REPEATABLE);
     public static final ApiKey<RestoreSurveyRequest, RestoreSurvey> RESTORE_SURVEY = api(208, NODE, DATA, REPEATABLE);
     public static final ApiKey<RestorePartition, RestorePrepareResponse> RESTORE_PREPARE = api(209, NODE, DATA, ONCE);
+    public static final ApiKey<ArchivePurgedRequest, ArchivePurgedResponse> ARCHIVE_PURGED =
+            api(212, METADATA_LEADER, INTERNAL, REPEATABLE);
     public static final ApiKey<AdoptRequest, AdoptResponse> ADOPT = api(240, PARTITION_LEADER, DATA, REPEATABLE);
     public static final ApiKey<ListRefusalsRequest, ListRefusalsResponse> LIST_REFUSALS =
             api(244, NODE, OBSERVE, REPEATABLE);

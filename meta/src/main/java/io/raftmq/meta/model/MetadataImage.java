@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
  * @param users by name; the same object until one of them changes
  * @param overrides of node settings, by {@link SettingOverride#id}
  * @param queuedMoves by partition
+ * @param deletedArchives the partition counts of deleted topics that may still have objects in the tier's store, by uid
  */
 public record MetadataImage(
         Cluster cluster,
@@ -40,8 +41,9 @@ public record MetadataImage(
         PersistentMap<String, Quota> quotas,
         PersistentMap<String, User> users,
         PersistentMap<String, SettingOverride> overrides,
-        PersistentMap<GroupId, QueuedMove> queuedMoves) {
-    /** Without overrides and queued moves. */
+        PersistentMap<GroupId, QueuedMove> queuedMoves,
+        PersistentMap<Long, Integer> deletedArchives) {
+    /** Without overrides, queued moves and deleted archives. */
     public MetadataImage(
             Cluster cluster,
             PersistentMap<Integer, Node> nodes,
@@ -66,6 +68,7 @@ public record MetadataImage(
                 groupSettings,
                 quotas,
                 users,
+                PersistentMap.empty(),
                 PersistentMap.empty(),
                 PersistentMap.empty());
     }

@@ -29,6 +29,7 @@ public final class RecordLevels {
                     PRODUCER_IDS_TAKEN,
                     QUOTA_CHANGED,
                     QUOTA_DELETED -> FeatureLevel.FIRST;
+            case ARCHIVE_PURGED -> FeatureLevel.TIER;
             case USER_CHANGED, USER_DELETED -> FeatureLevel.USERS;
             case NODE_LIMIT_DECLARED -> FeatureLevel.INTEGRITY;
             case TIER_MARKED -> FeatureLevel.TIER;

@@ -48,6 +48,7 @@ public final class Decider {
                 (request, image, memory, now) ->
                         topics.alter(request, image, memory.reports().at(now)));
         on(ApiKey.DELETE_TOPIC, (request, image, m, now) -> topics.delete(request, image));
+        on(ApiKey.ARCHIVE_PURGED, (request, image, m, now) -> topics.archivePurged(request, image));
 
         PartitionRules partitions = new PartitionRules();
         on(

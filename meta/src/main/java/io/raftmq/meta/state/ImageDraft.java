@@ -34,6 +34,7 @@ final class ImageDraft {
     private final Table<String, User> users;
     private final Table<String, SettingOverride> overrides;
     private final Table<GroupId, QueuedMove> queuedMoves;
+    private final Table<Long, Integer> deletedArchives;
 
     ImageDraft(MetadataImage image) {
         cluster = image.cluster();
@@ -49,6 +50,7 @@ final class ImageDraft {
         users = new Table<>(image.users());
         overrides = new Table<>(image.overrides());
         queuedMoves = new Table<>(image.queuedMoves());
+        deletedArchives = new Table<>(image.deletedArchives());
     }
 
     MetadataImage image() {
@@ -65,7 +67,8 @@ final class ImageDraft {
                 quotas.map,
                 users.map,
                 overrides.map,
-                queuedMoves.map);
+                queuedMoves.map,
+                deletedArchives.map);
     }
 
     Cluster cluster() {
@@ -116,6 +119,10 @@ final class ImageDraft {
         return queuedMoves;
     }
 
+    Table<Long, Integer> deletedArchives() {
+        return deletedArchives;
+    }
+
     void removeNode(int id) {
         nodes.remove(id);
         overrides.map.values().stream()
@@ -137,6 +144,9 @@ final class ImageDraft {
     void removeTopic(Topic topic) {
         topics.remove(topic.uid());
         topicUids = topicUids.without(topic.name());
+        if (topic.wasTiered()) {
+            deletedArchives.put(topic.uid(), topic.partitions());
+        }
         for (int number = 0; number < topic.partitions(); number++) {
             partitions.remove(topic.group(number));
             if (queuedMoves.get(topic.group(number)) != null) {

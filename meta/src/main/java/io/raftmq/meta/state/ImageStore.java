@@ -50,6 +50,7 @@ import java.util.function.Function;
  *   60 name                        a consumer group's settings
  *   70 node id ":" key             an override of a node setting
  *   71 topic uid (8), number (4)   a queued move
+ *   72 topic uid (8)               the partition count (4) of a deleted topic that may still have archived objects
  *   75 kind ":" name               a quota
  *   80 name                        a user
  * </pre>
@@ -65,6 +66,7 @@ public final class ImageStore {
     private static final byte GROUP_SETTINGS = 60;
     private static final byte OVERRIDE = 70;
     private static final byte QUEUED_MOVE = 71;
+    private static final byte DELETED_ARCHIVE = 72;
     private static final byte QUOTA = 75;
     private static final byte USER = 80;
 
@@ -129,6 +131,11 @@ public final class ImageStore {
                 state,
                 USER,
                 (key, value) -> draft.users().put(text(key), UserValues.from(parse(UserValue.parser(), value))));
+        each(
+                state,
+                DELETED_ARCHIVE,
+                (key, value) -> draft.deletedArchives()
+                        .put(key.getLong(), ByteBuffer.wrap(value).getInt()));
         return draft.image();
     }
 
@@ -144,6 +151,11 @@ public final class ImageStore {
         write(draft.topics(), writer, uid -> key(TOPIC, 8).putLong(uid).array(), value(TopicValues::of));
         write(draft.partitions(), writer, id -> partitionKey(PARTITION, id), value(TopicValues::of));
         write(draft.queuedMoves(), writer, id -> partitionKey(QUEUED_MOVE, id), value(QueuedMoveValues::of));
+        write(
+                draft.deletedArchives(),
+                writer,
+                uid -> key(DELETED_ARCHIVE, 8).putLong(uid).array(),
+                count -> ByteBuffer.allocate(4).putInt(count).array());
         write(draft.overrides(), writer, id -> textKey(OVERRIDE, id), value(OverrideValues::of));
         write(draft.groups(), writer, name -> textKey(GROUP, name), value(GroupValues::of));
         write(draft.assignments(), writer, name -> textKey(ASSIGNMENT, name), value(AssignmentValues::of));

@@ -106,6 +106,8 @@ final class Replay {
                         record.getPartitionsAdded().getPartitionsList());
             case TOPIC_DELETED ->
                 draft.removeTopic(topic(record.getTopicDeleted().getUid()));
+            case ARCHIVE_PURGED ->
+                draft.deletedArchives().remove(record.getArchivePurged().getUid());
             case TOPIC_RESTORED ->
                 draft.putTopic(topic(record.getTopicRestored().getUid()).restored());
             case PARTITION_RESTORE_CHANGED -> {

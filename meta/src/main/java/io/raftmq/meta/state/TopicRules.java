@@ -5,6 +5,8 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.AlterTopicResponse;
+import io.raftmq.client.wire.proto.ArchivePurgedRequest;
+import io.raftmq.client.wire.proto.ArchivePurgedResponse;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.CreateTopicResponse;
 import io.raftmq.client.wire.proto.DeleteTopicRequest;
@@ -20,6 +22,7 @@ import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.placement.Placer;
+import io.raftmq.meta.proto.ArchivePurged;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.PartitionsAdded;
 import io.raftmq.meta.proto.ReplicaList;
@@ -123,6 +126,16 @@ final class TopicRules {
                 MetaRecord.newBuilder()
                         .setTopicDeleted(TopicDeleted.newBuilder().setUid(topic.uid())),
                 done);
+    }
+
+    Decision archivePurged(ArchivePurgedRequest request, MetadataImage image) {
+        ArchivePurgedResponse done = ArchivePurgedResponse.getDefaultInstance();
+        return image.deletedArchives().containsKey(request.getTopicUid())
+                ? Decision.one(
+                        MetaRecord.newBuilder()
+                                .setArchivePurged(ArchivePurged.newBuilder().setUid(request.getTopicUid())),
+                        done)
+                : Decision.unchanged(done);
     }
 
     private static MetaRecord grow(Topic topic, int wanted, MetadataImage image, NodeReports reports) {

@@ -4,6 +4,7 @@ import io.raftmq.store.CorruptEntry;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.ScrubFinding;
 import io.raftmq.store.ScrubReport;
+import io.raftmq.store.ScrubStep;
 import io.raftmq.store.commitlog.LogScrub;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,10 @@ final class ScrubPass {
                 log.segment(start, pass);
             }
         }
+    }
+
+    void run(ScrubStep step) {
+        step.run(this::pace, this::found);
     }
 
     /** It ended early, and must not look clean. */

@@ -4,6 +4,7 @@ import io.raftmq.store.CorruptEntry;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.ScrubFinding;
 import io.raftmq.store.ScrubReport;
+import io.raftmq.store.ScrubStep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ public final class Scrubber {
     private volatile ScrubProgress progress;
     private volatile List<String> corruptFiles = List.of();
 
+    private volatile ScrubStep lastStep = (pace, found) -> {};
     private @Nullable ScrubPass current;
     private @Nullable ScrubPass lastRequested;
     private boolean lastAcceptsLoss;
@@ -62,6 +64,11 @@ public final class Scrubber {
         thread.execute(() -> save(progress));
         var unused = thread.scheduleWithFixedDelay(
                 () -> beginIfDue(interval), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Ends each pass with this step. */
+    public void endPassesWith(ScrubStep step) {
+        lastStep = step;
     }
 
     /** Changes the rate of scheduled passes, including one that is running. */
@@ -163,6 +170,7 @@ public final class Scrubber {
                 save(new ScrubProgress(progress.everCompleted(), progress.sinceMillis(), position));
             });
             corruptFiles = pass.corruptFiles();
+            pass.run(lastStep);
             save(new ScrubProgress(true, System.currentTimeMillis(), 0));
             ScrubReport report = pass.report();
             LOG.info(

@@ -34,19 +34,39 @@ public final class ClusterDisks implements PeerSpace {
 
     /** A status, indexed. */
     record Entry(
-            DiskStatus status, Map<GroupId, TrimTarget> trims, Set<GroupId> paused, ByteBudget sends, long heardNanos) {
+            DiskStatus status,
+            Map<GroupId, TrimTarget> trims,
+            Set<GroupId> paused,
+            ByteBudget sends,
+            ByteBudget tierSends,
+            long heardNanos) {
         static Entry of(DiskStatus status, long nowNanos) {
             Map<GroupId, TrimTarget> trims = new HashMap<>();
             status.getTrimsList()
                     .forEach(trim -> trims.put(new GroupId(trim.getTopicUid(), trim.getPartition()), trim));
             ByteBudget sends = new ByteBudget();
             sends.set(status.getSendBytes());
+            ByteBudget tierSends = new ByteBudget();
+            tierSends.set(status.getTierSendBytes());
             return new Entry(
                     status,
                     trims,
                     status.getPausedList().stream().map(ClusterDisks::id).collect(Collectors.toSet()),
                     sends,
+                    tierSends,
                     nowNanos);
+        }
+
+        /** Takes a send to a tiered partition from the node's budget. Without that, the partition may still fill its share. */
+        boolean admitsTiered(long unarchived, int bytes) {
+            return status.getTierShareBytes() == 0 || tierSends.take(bytes) || unarchived < status.getTierShareBytes();
+        }
+
+        /** Whether a tiered partition should upload now, before its sends of this size are refused. */
+        boolean needsUpload(long unarchived, int bytes) {
+            return status.getTierShareBytes() > 0
+                    && tierSends.left() <= bytes
+                    && unarchived > status.getTierShareBytes() / 2;
         }
 
         boolean isAmple() {

@@ -5,6 +5,7 @@ import io.raftmq.broker.api.Call;
 import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.client.wire.proto.DiskLevel;
@@ -19,6 +20,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.raft.RaftStore;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,6 +60,8 @@ public final class DiskPressure implements AutoCloseable {
     private final Supplier<MetadataImage> image;
     private final StatusExchange exchange;
     private final EarlyTrims trims;
+    private final TierPressure tiered;
+
     private final StateBudget budget;
     private final FollowerPause pause;
     private final LeadersUnderPressure leaders;
@@ -82,12 +86,14 @@ public final class DiskPressure implements AutoCloseable {
             Partitions partitions,
             PeerLinks links,
             LiveSettings settings,
+            TierStore tier,
             Supplier<MetadataImage> image) {
         this.disk = disk;
         this.disks = disks;
         this.store = store;
         this.settings = settings;
         this.image = image;
+        tiered = new TierPressure(tier, disk, disks, partitions, store);
         exchange = new StatusExchange(links, disks);
         trims = new EarlyTrims(partitions, disks, settings, store);
         budget = new StateBudget(disk, partitions, store.logSpace());
@@ -112,6 +118,7 @@ public final class DiskPressure implements AutoCloseable {
             measure(now);
             if (!disks.own().isAmple()
                     || !disks.own().paused().isEmpty()
+                    || !disks.own().trims().isEmpty()
                     || usage.getRoomBytes() < ANNOUNCE_BELOW_BYTES) {
                 announceUntil = round + ROUNDS_AFTER_RELIEF;
             }
@@ -119,6 +126,7 @@ public final class DiskPressure implements AutoCloseable {
                 exchange.announce(now);
             }
             pause.review();
+            tiered.apply(image.get());
             trims.apply(image.get());
             if (disk.isShort()) {
                 leaders.handOver(System.nanoTime());
@@ -135,12 +143,13 @@ public final class DiskPressure implements AutoCloseable {
             scannedIndex = now.index();
             lacksReplicas = absentReplicas(now) > 0;
         }
-        long stateLimit = budget.limit(now); // may wait, so the disk is measured after it
+        long stateLimit = budget.limit(now, tiered.cachedBytes()); // may wait, so the disk is measured after it
         StoreStats stats = store.stats();
         List<ReplicaSize> sizes =
                 replicaSizes(stats); // first: a replica that is erased meanwhile must not count as staying
         disk.look();
-        DiskWatch.Reading reading = disk.reading();
+        DiskStatus.Builder status = DiskStatus.newBuilder();
+        DiskWatch.Reading reading = tiered.plan(now, disk.reading(), status);
         // Without room even for an erasure, no replica that is given up would help; moving them all away still does.
         long toRelease = reading.toRelease() > 0 && !store.hasRoom() ? Long.MAX_VALUE : reading.toRelease();
         usage = DiskUsage.newBuilder()
@@ -149,8 +158,7 @@ public final class DiskPressure implements AutoCloseable {
                 .addAllReplicas(sizes)
                 .setLacksReplicas(lacksReplicas)
                 .build();
-        disks.heard(DiskStatus.newBuilder()
-                .setNodeId(disks.nodeId())
+        disks.heard(status.setNodeId(disks.nodeId())
                 .setSequence(++round)
                 .setLevel(reading.level())
                 .setSendBytes(reading.forSends())
@@ -165,29 +173,49 @@ public final class DiskPressure implements AutoCloseable {
                 .build());
         forecast.add(
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()),
-                reading.headroom(),
+                reading.headroom() + tiered.cachedBytes(),
                 stats.logBytes() - stats.logBytesLive());
     }
 
-    /** Each replica is charged a share of RocksDB in proportion to its log. */
     private List<ReplicaSize> replicaSizes(StoreStats stats) {
-        double factor = 1 + (double) stats.stateBytes() / Math.max(1, stats.logBytesLive());
-        return store.logSpace().bytesByGroup().entrySet().stream()
-                .filter(each ->
-                        each.getValue() >= MIN_SIZE_BYTES && !each.getKey().equals(GroupId.METADATA))
+        return withState(
+                        store.logSpace().bytesByGroup(), tiered.remoteBytes(), stats.logBytesLive(), stats.stateBytes())
+                .entrySet()
+                .stream()
+                .filter(each -> !each.getKey().equals(GroupId.METADATA))
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .limit(MAX_SIZES)
                 .map(each -> ReplicaSize.newBuilder()
                         .setTopicUid(each.getKey().topicUid())
                         .setPartition(each.getKey().partition())
-                        .setBytes((long) (each.getValue() * factor))
+                        .setBytes(each.getValue())
                         .build())
                 .toList();
     }
 
+    /** Each replica is charged a share of RocksDB in proportion to its messages. Those that are only in the archive have an index too. */
+    static Map<GroupId, Long> withState(
+            Map<GroupId, Long> logs, Map<GroupId, Long> remote, long logBytes, long stateBytes) {
+        double perByte = (double) stateBytes
+                / Math.max(
+                        1,
+                        logBytes
+                                + remote.values().stream()
+                                        .mapToLong(Long::longValue)
+                                        .sum());
+        Map<GroupId, Long> sizes = new HashMap<>();
+        logs.forEach((id, local) -> {
+            long indexed = local + remote.getOrDefault(id, 0L);
+            if (indexed >= MIN_SIZE_BYTES) {
+                sizes.put(id, local + (long) (indexed * perByte));
+            }
+        });
+        return sizes;
+    }
+
     private void compactIfNeeded() {
         boolean useful = disk.reading().reclaimable() > 0
-                && (disk.isShort() || !disks.own().paused().isEmpty() || lacksReplicas);
+                && (disk.isShort() || !disks.own().paused().isEmpty() || lacksReplicas || tiered.needsCompaction());
         roundsReclaimable = useful ? roundsReclaimable + 1 : 0;
         store.logSpace().compact(roundsReclaimable > ROUNDS_BEFORE_COMPACTION);
     }

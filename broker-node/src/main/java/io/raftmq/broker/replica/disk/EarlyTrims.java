@@ -122,7 +122,7 @@ final class EarlyTrims {
             if (partition != null
                     && audience != null
                     && Retentions.mayDeleteEarly(
-                            image.topic(runtime.id().topicUid()).orElseThrow())
+                            image.topic(runtime.id().topicUid()).orElseThrow(), runtime.status())
                     && MajorityRule.CONSUMED.applies(partition, disks)) {
                 visitor.visit(runtime, partition, audience);
             }
@@ -143,7 +143,8 @@ final class EarlyTrims {
         if (image.index() != scannedIndex) {
             scannedIndex = image.index();
             anyProtected = image.topics().values().stream()
-                    .anyMatch(any -> !any.config().mayDeleteUnconsumed(true));
+                    .anyMatch(any -> !any.config().mayDeleteUnconsumed(true)
+                            || any.config().localRetention().isOn());
         }
         return topic.config().mayDeleteUnconsumed(byDefault && !(anyProtected && topic.holdsFailedMessages()));
     }

@@ -6,6 +6,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Replica;
+import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.raft.AppendGate;
 import java.util.Map;
@@ -95,14 +96,15 @@ final class FollowerPause implements AppendGate {
         MetadataImage now = image.get();
         wouldCauseTrim = disks.hasPeerReports()
                 && now.partitions().values().stream()
-                        .anyMatch(partition ->
-                                others(partition, node -> node.status().getBytesToFree() > 0)
-                                                == partition.replicas().size() / 2
-                                        && partition.touches(disks.nodeId())
-                                        && now.topic(partition.id().topicUid())
-                                                .orElseThrow()
-                                                .config()
-                                                .mayDeleteConsumed());
+                        .anyMatch(partition -> others(
+                                                partition, node -> node.status().getBytesToFree() > 0)
+                                        == partition.replicas().size() / 2
+                                && partition.touches(disks.nodeId())
+                                && now.topic(partition.id().topicUid())
+                                        .map(Topic::config)
+                                        .filter(config -> config.mayDeleteConsumed()
+                                                && !config.localRetention().isOn())
+                                        .isPresent());
         pauses.entrySet()
                 .removeIf(each -> !mustPause(
                         each.getKey(),

@@ -47,7 +47,7 @@ final class StateBudget {
     }
 
     /** The size from which one kind of state of one partition may not grow, or {@link #NO_LIMIT}. */
-    long limit(MetadataImage image) {
+    long limit(MetadataImage image, long archivedLocalBytes) {
         DiskWatch.Reading reading = disk.reading();
         long percent = disk.capacityBytes() / 100;
         long[] sizes = reading.level() == DiskLevel.DISK_AMPLE ? new long[0] : sizes();
@@ -57,7 +57,7 @@ final class StateBudget {
             consumed.clear();
             return NO_LIMIT;
         }
-        long spare = consumedBytes(image);
+        long spare = consumedBytes(image) + archivedLocalBytes;
         return reading.headroom() + reading.reclaimable() + spare > DiskWatch.TIGHT_PERCENT * percent
                 ? NO_LIMIT
                 : share;
@@ -92,7 +92,7 @@ final class StateBudget {
         for (PartitionRuntime runtime : partitions.all()) {
             long topic = runtime.id().topicUid();
             Audience audience = audiences.get(topic);
-            if (audience != null && Retentions.mayDeleteEarly(image.topic(topic).orElseThrow())) {
+            if (audience != null && Retentions.mayDeleteEarly(image.topic(topic).orElseThrow(), runtime.status())) {
                 deletable.add(runtime.id());
                 var unused = asked.computeIfAbsent(runtime.id(), id -> runtime.trimmable(audience));
             }

@@ -74,7 +74,7 @@ final class TrimPlanner {
     }
 
     /** The entries in the oldest sealed segments; all of them if those do not hold enough. */
-    private Map<GroupId, SpareEntries> oldest(Map<GroupId, SpareEntries> spare, long bytes) {
+    Map<GroupId, SpareEntries> oldest(Map<GroupId, SpareEntries> spare, long bytes) {
         Map<GroupId, SpareEntries> oldest = new HashMap<>();
         endsOfOldest.apply(spare, bytes).forEach((id, end) -> {
             SpareEntries all = spare.getOrDefault(id, SpareEntries.NONE);

@@ -29,7 +29,7 @@ public final class DiskWatch {
     private static final int OVERHEAD = 256;
 
     /** About as many leaders as a partition has replicas write to one log. */
-    private static final int LEADERS = 3;
+    public static final int LEADERS = 3;
 
     /** The log allocates up to two extents ahead of what is written. */
     private static final long MAX_PREALLOCATION = 64 << 20;
@@ -175,6 +175,10 @@ public final class DiskWatch {
     public synchronized long capacityBytes() {
         long total = latest == null ? 0 : latest.diskTotal();
         return settings.maxBytes() < 0 ? total : Math.min(total, settings.maxBytes());
+    }
+
+    public long segmentBytes() {
+        return settings.segmentBytes();
     }
 
     /** Percent in use. */

@@ -39,6 +39,10 @@ final class Admission {
         usage.add(Limit.PARTITION_BYTES, bytes.get(), maxBytes, partition);
     }
 
+    long bytes() {
+        return bytes.get();
+    }
+
     int requests() {
         return requests.get();
     }

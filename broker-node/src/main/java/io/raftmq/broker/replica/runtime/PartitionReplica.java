@@ -115,6 +115,7 @@ final class PartitionReplica {
                     status.applied(from.state().appliedIndex());
                     status.waiting(machine.waiting());
                     status.stored(machine.stateSizes());
+                    status.archived(machine.archive());
                 }));
     }
 
@@ -176,6 +177,7 @@ final class PartitionReplica {
         status.applied(index);
         status.waiting(machine.waiting());
         status.stored(machine.stateSizes());
+        status.archived(machine.archive());
         machine.tellSettled();
         resumeIfAllCameBack();
         tryPolls();

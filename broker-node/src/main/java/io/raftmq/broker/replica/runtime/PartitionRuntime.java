@@ -142,6 +142,11 @@ public final class PartitionRuntime implements GroupListener {
         return admission.requests();
     }
 
+    /** The size of those requests. */
+    public long waitingBytes() {
+        return admission.bytes();
+    }
+
     /** Runs a request on the loop if this replica leads; else fails it. Bounded: beyond the bounds it is BUSY. */
     public void submit(Call call, PartitionOperation operation) {
         int size = call.size();

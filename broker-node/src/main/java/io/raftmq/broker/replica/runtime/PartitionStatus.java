@@ -1,15 +1,22 @@
 package io.raftmq.broker.replica.runtime;
 
 import io.raftmq.broker.partition.model.StateSizes;
+import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.partition.query.WaitingMessages;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** What other threads may know of a replica: written on its loop and by its group, read anywhere. */
 public final class PartitionStatus {
     private final AtomicLong reportVersion = new AtomicLong();
+    private final AtomicLong archiveHeldUntilNanos = new AtomicLong(System.nanoTime());
     private volatile long servingTerm;
     private volatile long appliedIndex;
     private volatile StateSizes stateSizes = StateSizes.NONE;
+    private volatile long archivedTo;
+    private volatile long archivedBytes;
+    private volatile long cachedBytes;
+    private volatile long unarchivedBytes;
     private volatile long pendingTimers;
     private volatile int openTransactions;
     private volatile long deadLetters;
@@ -39,6 +46,21 @@ public final class PartitionStatus {
     /** As of that entry. */
     public StateSizes stateSizes() {
         return stateSizes;
+    }
+
+    /** As of that entry. */
+    public TierSizes tierSizes() {
+        return new TierSizes(archivedTo, archivedBytes, cachedBytes, unarchivedBytes);
+    }
+
+    /** Keeps this replica from deleting expired chunks for that long, while a backup copies them. For any thread. */
+    public void holdArchive(Duration time) {
+        archiveHeldUntilNanos.accumulateAndGet(
+                System.nanoTime() + time.toNanos(), (old, wanted) -> wanted - old > 0 ? wanted : old);
+    }
+
+    public boolean isArchiveHeld() {
+        return archiveHeldUntilNanos.get() - System.nanoTime() > 0;
     }
 
     /** Timed messages that wait for their time, as of that entry. */
@@ -76,6 +98,15 @@ public final class PartitionStatus {
 
     void stored(StateSizes sizes) {
         stateSizes = sizes;
+    }
+
+    void archived(Archive archive) {
+        unarchivedBytes = archive.unarchivedBytes();
+        if (archive.archivedTo() > 0) {
+            archivedTo = archive.archivedTo();
+            archivedBytes = archive.archivedBytes();
+            cachedBytes = archive.localBytes() - archive.unarchivedBytes();
+        }
     }
 
     void waiting(WaitingMessages messages) {

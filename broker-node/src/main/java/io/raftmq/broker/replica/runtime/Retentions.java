@@ -35,8 +35,9 @@ public final class Retentions {
     }
 
     /** Dead letters are never deleted for space, whoever has read them: those in other topics' partitions are not either. */
-    public static boolean mayDeleteEarly(Topic topic) {
+    public static boolean mayDeleteEarly(Topic topic, PartitionStatus replica) {
         return topic.config().mayDeleteConsumed()
+                && !replica.tierSizes().isTiered(topic)
                 && (!SystemTopic.DEAD.matches(topic.name())
                         || topic.config().diskFullPolicy() == DiskFullPolicy.DISK_FULL_DELETE);
     }

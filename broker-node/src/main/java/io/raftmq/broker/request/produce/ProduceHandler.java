@@ -63,12 +63,9 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
             partition.submit(call, leader -> RetryRequests.answer(call, retries, leader));
             return;
         }
-        boolean retry = partitions
-                .image()
-                .topic(request.getTopicUid())
-                .filter(Topic::holdsFailedMessages)
-                .isPresent();
-        Failure noRoom = gate.refusal(partition.group(), call.payloadBytes(), retry);
+        Topic topic = partitions.image().topic(request.getTopicUid()).orElse(null);
+        boolean retry = topic != null && topic.holdsFailedMessages();
+        Failure noRoom = gate.refusal(partition, topic, call.payloadBytes(), retry);
         if (noRoom != null) {
             call.fail(noRoom);
             return;

@@ -78,9 +78,10 @@ class ClientJarTest {
                         .results()
                         .map(match -> match.group() + ".class")
                         // ApiKey names these only as type arguments, which it resolves when their API is used.
-                        .filter(used -> !(name.endsWith("/ApiKey.class")
-                                && used.matches(
-                                        ".*/proto/((Adopt|Forward|Gateway|Recover)Re|DiskStatus|TierMarker).*")))
+                        .filter(
+                                used -> !(name.endsWith("/ApiKey.class")
+                                        && used.matches(
+                                                ".*/proto/((Adopt|ArchivePurged|Forward|Gateway|Recover)Re|DiskStatus|TierMarker).*")))
                         .filter(seen::add)
                         .forEach(pending::add);
             }
