@@ -245,6 +245,9 @@ final class NodeAssembly {
         OverrideFeed.start(settings, meta, network.server(), store, disk);
         Partitions partitions = new Partitions();
         TierStore tier = TierService.store(config, counters.tier(), meta::image, storage.metaForwarder());
+        if (tier.isConfigured()) {
+            closing.add(tier.openCache(config, counters.tier()));
+        }
         ClusterDisks disks = new ClusterDisks(config.nodeId(), meta::image, System::nanoTime);
         DiskPressure pressure = closing.add(
                 new DiskPressure(disk, disks, store, partitions, network.links(), settings, tier, meta::image));
@@ -347,7 +350,7 @@ final class NodeAssembly {
     private RuntimeServices runtimeServices(Network network, Storage storage, BrokerCounters counters, TierStore tier) {
         MetadataService meta = storage.meta();
         PartitionLoops partitionLoops = closing.add(new PartitionLoops(network.loops()));
-        BatchReader reader = closing.add(new BatchReader(NodeSizing.of(config).readers(), counters));
+        BatchReader reader = closing.add(new BatchReader(NodeSizing.of(config).readers(), counters, tier.cache()));
         return new RuntimeServices(
                 config.limits(),
                 PartitionLimits.DEFAULT.with(

@@ -164,6 +164,10 @@ public final class TierCluster implements AutoCloseable {
         return reads.get();
     }
 
+    public void evictCaches() {
+        nodes().forEach(node -> node.view().tier().cache().clear());
+    }
+
     public int blockedWrites() {
         return blockedWrites.get();
     }

@@ -53,7 +53,8 @@ public interface PullConsumer extends AutoCloseable {
      * Returns up to {@link PullConsumerOptions#maxPollMessages()} messages, in order within each partition.
      *
      * @param timeout how long to wait for the first message before returning an empty list
-     * @throws RaftMqException OFFSET_OUT_OF_RANGE with {@link OffsetReset#ERROR}; CORRUPT_BATCH if a batch still fails
+     * @throws RaftMqException OFFSET_OUT_OF_RANGE with {@link OffsetReset#ERROR}; DAMAGED_DATA if an archived object is
+     *     missing or corrupt (the position stays); CORRUPT_BATCH if a batch still fails
      *     its CRC check when it is fetched again
      */
     List<MessageView> poll(Duration timeout);

@@ -41,6 +41,13 @@ public final class Failures {
                 .build();
     }
 
+    /** Archived messages cannot be read now, because the tier store is slow or down. */
+    public static Failure archiveUnavailable(String message, int retryAfterMs) {
+        return of(ErrorCode.BUSY, message, retryAfterMs).toBuilder()
+                .setArchiveUnavailable(true)
+                .build();
+    }
+
     /** See {@link BrokerApi#isUnavailable}. */
     public static Failure unavailable(GroupId group) {
         boolean metadata = group.equals(GroupId.METADATA);

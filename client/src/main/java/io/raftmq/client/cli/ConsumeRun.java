@@ -140,7 +140,7 @@ final class ConsumeRun {
                         false,
                         partition + " has messages up to offset " + (end - 1) + ", but reading stalled at offset "
                                 + consumer.position(partition)
-                                + "; check 'raftmq cluster describe' or raise --timeout");
+                                + "; check 'raftmq cluster describe' and 'raftmq doctor', or raise --timeout");
             }
         }
     }
@@ -158,7 +158,13 @@ final class ConsumeRun {
     }
 
     private void step(Duration longest, long belowOffset) throws IOException {
-        List<MessageView> messages = consumer.poll(longest);
+        List<MessageView> messages;
+        try {
+            messages = consumer.poll(longest);
+        } catch (RaftMqException e) {
+            out.flush();
+            throw e;
+        }
         for (MessageView message : messages) {
             if (left == 0 || message.offset() >= belowOffset) {
                 break;

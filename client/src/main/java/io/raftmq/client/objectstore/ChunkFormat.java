@@ -106,6 +106,13 @@ public final class ChunkFormat {
         return offsets;
     }
 
+    /** Whether the bytes begin with the header of this partition's chunk of those entries. */
+    public boolean hasLogHeader(byte[] start, long firstIndex, int count) {
+        return header(ByteBuffer.allocate(HEADER_BYTES), LOG, firstIndex, count)
+                .flip()
+                .equals(ByteBuffer.wrap(start, 0, Math.min(start.length, HEADER_BYTES)));
+    }
+
     /** What an entry adds to a chunk. */
     public static int size(BackupEntry entry) {
         return BackupEntry.HEADER_BYTES + entry.payload().remaining() + Integer.BYTES;

@@ -3,7 +3,6 @@ package io.raftmq.client.objectstore;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.FileVisitOption;
@@ -15,6 +14,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A store in a local or mounted directory. Only the owner can read its files, since they hold messages and password verifiers. */
 public final class DirectoryStore implements ObjectStore {
+    private static final int READ_BYTES = 256 << 10;
     private static final int WRITE_BYTES = 1 << 20;
 
     private final Path root;
@@ -72,7 +73,15 @@ public final class DirectoryStore implements ObjectStore {
     @Override
     public byte @Nullable [] get(String key, long offset, int limit) throws IOException {
         try (FileChannel in = FileChannel.open(root.resolve(key))) {
-            return Channels.newInputStream(in.position(offset)).readNBytes(limit);
+            byte[] bytes = new byte[(int) Math.max(0, Math.min(limit, in.size() - offset))];
+            for (int at = 0; at < bytes.length; ) {
+                int read = in.read(ByteBuffer.wrap(bytes, at, Math.min(READ_BYTES, bytes.length - at)), offset + at);
+                if (read < 0) {
+                    return Arrays.copyOf(bytes, at);
+                }
+                at += read;
+            }
+            return bytes;
         } catch (NoSuchFileException e) {
             return null;
         }

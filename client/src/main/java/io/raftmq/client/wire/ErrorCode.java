@@ -75,7 +75,8 @@ public enum ErrorCode {
     OFFSET_OUT_OF_RANGE(22, Retry.NEVER),
     /**
      * The stored data is corrupt on this replica; it is not served and is being repaired. The client retries; if it
-     * persists, run {@code raftmq node scrub} and check the disk.
+     * persists, run {@code raftmq node scrub} and check the disk. If the message names an object of the tier store, put an intact
+     * copy of it back.
      */
     DAMAGED_DATA(23, Retry.AFTER_WAIT),
     /**

@@ -2,6 +2,7 @@ package io.raftmq.broker.replica.archive;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.metrics.TierCounters;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.client.objectstore.ChunkFormat;
@@ -33,6 +34,7 @@ public final class TierStore {
     }
 
     private final GuardedStore store;
+    private volatile @Nullable ArchiveCache cache;
     private final Supplier<MetadataImage> image;
     private volatile Consumer<GroupId> uploader = id -> {};
 
@@ -57,6 +59,19 @@ public final class TierStore {
 
     public boolean isConfigured() {
         return store.isConfigured();
+    }
+
+    /** Called once by a node that has a store, which also closes the cache. */
+    public ArchiveCache openCache(BrokerConfig config, TierCounters counters) {
+        long maxBytes = config.startupValues().number(Setting.TIER_CACHE_BYTES);
+        ArchiveCache opened = new ArchiveCache(
+                store, config.dataDir().resolve("tier-cache"), maxBytes, counters, CacheScheduler.system());
+        cache = opened;
+        return opened;
+    }
+
+    public @Nullable ArchiveCache cache() {
+        return cache;
     }
 
     /** Whether this process has read the cluster's marker, and has not found it missing since. An outage does not change that. */

@@ -11,6 +11,7 @@ import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.metrics.FilterCounters;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.held.Body;
+import io.raftmq.broker.replica.archive.ArchiveCache;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.store.DamagedEntryException;
@@ -23,8 +24,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,27 +48,47 @@ public final class BatchReader implements AutoCloseable {
     private final ReaderPool threads;
     private final BrokerCounters counters;
 
+    private final @Nullable ArchiveCache archive;
+
     public BatchReader(int threadCount, BrokerCounters counters) {
+        this(threadCount, counters, null);
+    }
+
+    public BatchReader(int threadCount, BrokerCounters counters, @Nullable ArchiveCache archive) {
+        this.archive = archive;
         this.counters = counters;
         this.threads = new ReaderPool(threadCount, QUEUE);
+    }
+
+    /** Null if the node has no tier store. */
+    public @Nullable ArchiveCache archive() {
+        return archive;
     }
 
     /**
      * Sends header and parcels, or fails the call. Returns at once.
      *
      * @param header for a payload that has one part for each parcel; asked on any thread
+     * @param archived closed by this call, as by the other reads
      * @param nowMs the partition's time
      * @param unsent runs if the parcels were not sent
      */
-    public void send(
+    void send(
             Call call,
             Function<Payload, MessageLite> header,
             List<Parcel> parcels,
             RaftGroup group,
+            ArchivedBatches archived,
             long nowMs,
             Runnable unsent) {
         if (parcels.isEmpty()) {
             call.answer(header.apply(Payload.EMPTY));
+            return;
+        }
+        if (archived.needsCopies() && call.caller().isBehind()) {
+            archived.close();
+            unsent.run();
+            call.fail(Failures.noResponseMemory(0));
             return;
         }
         long bytes = 0;
@@ -78,14 +101,16 @@ public final class BatchReader implements AutoCloseable {
         List<ReferenceCounted> recent =
                 mayCopy && call.caller().takesAnswers() ? EntryParts.recent(parcels, group) : null;
         if (recent != null) {
+            archived.close();
             answer(call, header, recent, unsent);
             return;
         }
         try {
             threads.execute(
-                    isNearTail(parcels.get(0).batch(), nowMs),
-                    () -> read(call, header, parcels, group, mayCopy, unsent));
+                    archived.isEmpty() && isNearTail(parcels.get(0).batch(), nowMs),
+                    () -> read(call, header, parcels, group, archived, mayCopy, unsent));
         } catch (RejectedExecutionException e) {
+            archived.close();
             unsent.run();
             call.fail(Failures.of(ErrorCode.BUSY, TOO_MANY_READS, RETRY_MS));
         }
@@ -95,12 +120,19 @@ public final class BatchReader implements AutoCloseable {
      * Applies a filter to a stretch of the queue. Returns at once; {@code then} runs on a reader's thread, or, when too many
      * reads wait already, on the caller's.
      */
-    public void sift(List<QueueEntry> entries, RaftGroup group, long nowMs, Filter filter, Consumer<Sifted> then) {
+    void sift(
+            List<QueueEntry> entries,
+            RaftGroup group,
+            ArchivedBatches archived,
+            long nowMs,
+            Filter filter,
+            Consumer<Sifted> then) {
         try {
             threads.execute(
-                    entries.isEmpty() || isNearTail(entries.get(0), nowMs),
-                    () -> then.accept(sifted(entries, group, filter)));
+                    entries.isEmpty() || (archived.isEmpty() && isNearTail(entries.get(0), nowMs)),
+                    () -> then.accept(sifted(entries, group, archived, filter)));
         } catch (RejectedExecutionException e) {
+            archived.close();
             then.accept(new Sifted(List.of(), Failures.of(ErrorCode.BUSY, TOO_MANY_READS, RETRY_MS)));
         }
     }
@@ -114,16 +146,18 @@ public final class BatchReader implements AutoCloseable {
         return counters.filters();
     }
 
-    private Sifted sifted(List<QueueEntry> entries, RaftGroup group, Filter filter) {
-        BatchSieve sieve = new BatchSieve(group, filter, counters.filters());
+    private Sifted sifted(List<QueueEntry> entries, RaftGroup group, ArchivedBatches archived, Filter filter) {
+        BatchSieve sieve = new BatchSieve(group, archived, filter, counters.filters());
         List<BitSet> passing = new ArrayList<>(entries.size());
-        try {
+        try (archived) {
             sieve.addPassing(entries, passing);
             return new Sifted(passing, null);
         } catch (IOException | RuntimeException | OutOfDirectMemoryError e) {
-            boolean moved = e instanceof EntryGoneException
-                    && entries.get(passing.size()).isReference();
-            return new Sifted(passing, moved ? Failures.of(ErrorCode.BUSY, MOVED, RETRY_MS) : failure(group, e));
+            return new Sifted(
+                    passing,
+                    e instanceof EntryGoneException
+                            ? gone(archived, entries.get(passing.size()).isReference())
+                            : failure(group, e));
         }
     }
 
@@ -132,28 +166,54 @@ public final class BatchReader implements AutoCloseable {
             Function<Payload, MessageLite> header,
             List<Parcel> parcels,
             RaftGroup group,
+            ArchivedBatches archived,
             boolean mayCopy,
             Runnable unsent) {
         List<ReferenceCounted> parts = new ArrayList<>();
         boolean handedOn = false;
-        try {
-            EntryParts.addStored(
-                    parcels, group, parts, () -> mayCopy && !call.caller().isBehind());
+        try (archived) {
+            addParts(
+                    parcels,
+                    group,
+                    archived,
+                    parts,
+                    () -> mayCopy && !call.caller().isBehind());
             handedOn = true;
             answer(call, header, parts, unsent);
         } catch (EntryLostException e) {
             LostBatches.discover(parcels, group);
             call.fail(Failures.of(ErrorCode.BUSY, "some of the messages are lost; a retry skips them", RETRY_MS));
+        } catch (EntryGoneException e) {
+            call.fail(gone(
+                    archived, parcels.stream().anyMatch(parcel -> parcel.batch().isReference())));
         } catch (IOException | RuntimeException | OutOfDirectMemoryError e) {
-            boolean moved = e instanceof EntryGoneException
-                    && parcels.stream().anyMatch(parcel -> parcel.batch().isReference());
-            call.fail(moved ? Failures.of(ErrorCode.BUSY, MOVED, RETRY_MS) : failure(group, e));
+            call.fail(failure(group, e));
         } finally {
             if (!handedOn) {
                 parts.forEach(ReferenceCounted::release);
                 unsent.run();
             }
         }
+    }
+
+    private static void addParts(
+            List<Parcel> parcels,
+            RaftGroup group,
+            ArchivedBatches archived,
+            List<ReferenceCounted> parts,
+            BooleanSupplier mayCopy)
+            throws IOException {
+        int next = 0;
+        for (int i = 0; i < parcels.size() && !archived.isEmpty(); i++) {
+            if (archived.contains(parcels.get(i).batch().raftIndex())) {
+                if (next < i) {
+                    EntryParts.addStored(parcels.subList(next, i), group, parts, mayCopy);
+                }
+                parts.add(archived.part(parcels.get(i), mayCopy.getAsBoolean()));
+                next = i + 1;
+            }
+        }
+        EntryParts.addStored(parcels.subList(next, parcels.size()), group, parts, mayCopy);
     }
 
     private void answer(
@@ -163,10 +223,23 @@ public final class BatchReader implements AutoCloseable {
         call.answer(header.apply(payload), payload, unsent);
     }
 
-    private Failure failure(RaftGroup group, Throwable why) {
-        if (why instanceof EntryGoneException) {
-            return Failures.of(ErrorCode.OFFSET_OUT_OF_RANGE, "the messages were trimmed while they were being read");
+    /** Consumers skip ahead on OFFSET_OUT_OF_RANGE. If the entry may be in the archive, only a retry can tell. */
+    private Failure gone(ArchivedBatches archived, boolean mayHaveMoved) {
+        if (archive != null || archived != ArchivedBatches.NONE) {
+            return Failures.of(
+                            ErrorCode.NOT_READY,
+                            "the messages left the local disk while they were being read; retry",
+                            RETRY_MS)
+                    .toBuilder()
+                    .setArchiveUnavailable(true)
+                    .build();
         }
+        return mayHaveMoved
+                ? Failures.of(ErrorCode.BUSY, MOVED, RETRY_MS)
+                : Failures.of(ErrorCode.OFFSET_OUT_OF_RANGE, "the messages were trimmed while they were being read");
+    }
+
+    private Failure failure(RaftGroup group, Throwable why) {
         if (why instanceof DamagedEntryException) {
             counters.damagedReads.increment();
             LOG.error("group {}: {}", group.id(), why.getMessage());
@@ -183,13 +256,21 @@ public final class BatchReader implements AutoCloseable {
      * Reads batches where they lie now and checks their CRC; {@code failed} if one of them cannot be had. Returns at once;
      * continues on a reader's thread.
      */
-    public void read(RaftGroup group, List<Body> bodies, Consumer<List<ByteBuffer>> then, Runnable failed) {
+    void read(
+            RaftGroup group,
+            ArchivedBatches archived,
+            List<Body> bodies,
+            Consumer<List<ByteBuffer>> then,
+            Runnable failed) {
         try {
             threads.execute(false, () -> {
                 List<ByteBuffer> batches = new ArrayList<>(bodies.size());
-                try {
+                try (archived) {
                     for (Body body : bodies) {
-                        batches.add(EntryParts.read(body, group));
+                        batches.add(
+                                archived.contains(body.raftIndex())
+                                        ? archived.copy(body)
+                                        : EntryParts.read(body, group));
                     }
                 } catch (IOException | RuntimeException | OutOfDirectMemoryError e) {
                     LOG.error("group {}: a batch that is still needed cannot be read", group.id(), e);
@@ -199,6 +280,7 @@ public final class BatchReader implements AutoCloseable {
                 then.accept(batches);
             });
         } catch (RejectedExecutionException e) {
+            archived.close();
             failed.run();
         }
     }

@@ -18,10 +18,12 @@ import java.util.List;
 /** Applies a filter to batches, their bodies passed over: in memory, or read once from the segment. */
 final class BatchSieve {
     private final RaftGroup group;
+    private final ArchivedBatches archived;
     private final Filter filter;
     private final FilterCounters counters;
 
-    BatchSieve(RaftGroup group, Filter filter, FilterCounters counters) {
+    BatchSieve(RaftGroup group, ArchivedBatches archived, Filter filter, FilterCounters counters) {
+        this.archived = archived;
         this.group = group;
         this.filter = filter;
         this.counters = counters;
@@ -30,7 +32,7 @@ final class BatchSieve {
     /** Adds the result for each batch in order, up to the first that throws. */
     void addPassing(List<QueueEntry> entries, List<BitSet> results) throws IOException {
         long startNanos = System.nanoTime();
-        int stored = entries.size();
+        int stored = archived.isEmpty() ? entries.size() : 0;
         while (stored > 0 && EntryParts.recent(entries.get(stored - 1), group) != null) {
             stored--;
         }
@@ -50,6 +52,9 @@ final class BatchSieve {
     private BitSet passing(QueueEntry entry) throws IOException {
         if (LostBatches.isKnown(entry, group)) {
             return new BitSet();
+        }
+        if (archived.contains(entry.raftIndex())) {
+            return archived.isLost(entry.raftIndex()) ? new BitSet() : passing(entry, archived.read(entry));
         }
         ByteBuffer recent = EntryParts.recent(entry, group);
         if (recent != null) {

@@ -109,7 +109,7 @@ final class EntryParts {
         }
     }
 
-    private static ByteBuf excerptOrCopy(Parcel parcel, ByteBuffer batch) {
+    static ByteBuf excerptOrCopy(Parcel parcel, ByteBuffer batch) {
         ByteBuf excerpt = parcel.excerpt(batch.duplicate());
         return excerpt != null
                 ? excerpt

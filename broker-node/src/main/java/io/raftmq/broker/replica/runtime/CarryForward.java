@@ -6,7 +6,7 @@ import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
 import io.raftmq.broker.partition.decide.ProposedEntry;
 import io.raftmq.broker.partition.model.held.Body;
-import io.raftmq.broker.replica.read.BatchReader;
+import io.raftmq.broker.replica.read.ArchiveReads;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,7 +21,7 @@ final class CarryForward {
     /** How often one pass goes on though it found nothing: there may be millions of bodies. The next one goes on there. */
     private static final int LOOKS = 100;
 
-    private final BatchReader reader;
+    private final ArchiveReads reader;
     private final TimerCounters counters;
     private final Consumer<Consumer<LeaderContext>> whileLeading;
 
@@ -33,7 +33,7 @@ final class CarryForward {
     private int looksLeft;
 
     CarryForward(
-            BatchReader reader,
+            ArchiveReads reader,
             TimerCounters counters,
             Consumer<Consumer<LeaderContext>> whileLeading,
             boolean archived) {
@@ -70,7 +70,6 @@ final class CarryForward {
         }
         busy = true;
         reader.read(
-                leader.group(),
                 bodies,
                 batches -> whileLeading.accept(now -> propose(now, bodies, batches, neededIndex, pressed)),
                 () -> whileLeading.accept(now -> busy = false));

@@ -94,7 +94,11 @@ final class GroupScreen {
         rechecking = true;
         List<QueueEntry> batches = new ArrayList<>();
         long bytes = 0;
-        for (Sifting.Unchecked each : unchecked) {
+        // An archived retry must not hold up the others.
+        List<Sifting.Unchecked> loaded = unchecked.stream()
+                .filter(each -> leader.archiveReads().isLoaded(each.batch()))
+                .toList();
+        for (Sifting.Unchecked each : loaded.isEmpty() ? unchecked : loaded) {
             if (bytes < STRETCH_BYTES && !batches.contains(each.batch())) {
                 batches.add(each.batch());
                 bytes += each.batch().length();

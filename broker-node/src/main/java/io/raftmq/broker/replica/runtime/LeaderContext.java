@@ -21,7 +21,7 @@ import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import io.raftmq.broker.partition.result.Portion;
 import io.raftmq.broker.partition.result.Trimmed;
-import io.raftmq.broker.replica.read.LostBatches;
+import io.raftmq.broker.replica.read.ArchiveReads;
 import io.raftmq.broker.replica.read.Parcel;
 import io.raftmq.broker.replica.read.Sifted;
 import io.raftmq.client.wire.ErrorCode;
@@ -69,6 +69,7 @@ public final class LeaderContext {
     private final FilteredCounts filtered = new FilteredCounts();
     private final TimerPace timerPace = new TimerPace();
     private final CarryForward carryForward;
+    private final ArchiveReads reads;
     private final CarryForward archiveCarry;
     private final Inflow inflow;
     private final Consumer<Consumer<LeaderContext>> whileLeading;
@@ -98,10 +99,10 @@ public final class LeaderContext {
         this.leadsSinceNanos = services.monotonicNanos().getAsLong();
         this.counted = services.counters().partition(group.id());
         this.inflow = new Inflow(leadsSinceNanos, machine.endOffset());
-        this.carryForward =
-                new CarryForward(services.reader(), services.counters().timers(), whileLeading, false);
-        this.archiveCarry =
-                new CarryForward(services.reader(), services.counters().timers(), whileLeading, true);
+        this.reads = new ArchiveReads(
+                group, machine, services.reader(), task -> continueWith(now -> task.run()), this::retryPolls);
+        this.carryForward = new CarryForward(reads, services.counters().timers(), whileLeading, false);
+        this.archiveCarry = new CarryForward(reads, services.counters().timers(), whileLeading, true);
     }
 
     /** The partition's applied state. */
@@ -370,7 +371,7 @@ public final class LeaderContext {
      * only where it is named first; continues on a reader's thread.
      */
     public void answerWithBatches(Call call, MessageLite header, List<QueueEntry> batches) {
-        services.reader().send(call, payload -> header, distinct(batches), group, nowMs(), () -> {});
+        reads.send(call, payload -> header, distinct(batches), nowMs(), () -> {});
     }
 
     /**
@@ -387,18 +388,22 @@ public final class LeaderContext {
             QueueEntry batch = machine.messages().located(portion.batch());
             parcels.add(portion.isWorthAnExcerpt() ? Parcel.part(batch, portion.slots(), taken) : Parcel.whole(batch));
         }
-        services.reader().send(call, header, parcels, group, nowMs(), unsent);
+        reads.send(call, header, parcels, nowMs(), unsent);
     }
 
     /** Whether the batch is known to have been in an entry that was given up. Responses leave it out. */
     public boolean isLost(QueueEntry batch) {
-        return LostBatches.isKnown(machine.messages().located(batch), group);
+        return reads.isLost(batch);
+    }
+
+    public ArchiveReads archiveReads() {
+        return reads;
     }
 
     /** Whether the message that took a dedupe key was in an entry that was given up. */
     public boolean wasGivenUp(KeyedMessage message) {
         QueueEntry batch = machine.stories().entryOf(message);
-        return batch != null && LostBatches.lookUp(machine.messages().located(batch), group);
+        return batch != null && reads.looksLost(batch);
     }
 
     /** Logs and counts that a consumer group goes past lost messages. */
@@ -426,12 +431,10 @@ public final class LeaderContext {
 
     /**
      * Applies a filter to a stretch of the queue, each batch where it lies now. {@code then} runs on a reader's thread, or
-     * at once when too many reads wait.
+     * on the loop if it fails before. The result ends before an archived batch that is not cached.
      */
     public void sift(List<QueueEntry> entries, Filter filter, Consumer<Sifted> then) {
-        List<QueueEntry> located = new ArrayList<>(entries.size());
-        entries.forEach(entry -> located.add(machine.messages().located(entry)));
-        services.reader().sift(located, group, nowMs(), filter, then);
+        reads.sift(entries, filter, nowMs(), then);
     }
 
     /** What filters say of messages that shared groups have yet to be given. */

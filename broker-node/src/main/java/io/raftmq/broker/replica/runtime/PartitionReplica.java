@@ -3,6 +3,7 @@ package io.raftmq.broker.replica.runtime;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.Corruption;
 import io.raftmq.store.GroupId;
@@ -229,11 +230,14 @@ final class PartitionReplica {
         if (leading == null) {
             return;
         }
+        LeaderContext former = leading;
         leading = null;
         status.servesNoMore();
         machine.stopLeading();
         machine.tellSettled();
-        polls.drain(poll -> poll.call().fail(notLeader.failure("leadership of partition " + id + " ended", false)));
+        Failure gone = notLeader.failure("leadership of partition " + id + " ended", false);
+        polls.drain(poll -> poll.call().fail(gone));
+        former.archiveReads().close(gone);
         events.changed(id);
     }
 

@@ -5,6 +5,7 @@ import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.query.MessageStories;
 import io.raftmq.broker.partition.state.KeyHits;
+import io.raftmq.broker.replica.read.ArchiveReads;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
@@ -21,6 +22,7 @@ import io.raftmq.client.wire.proto.FindMessagesResponse;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -75,6 +77,15 @@ final class FindMessagesHandler implements ApiHandler<FindMessagesRequest> {
         long bytes = 0;
         for (long offset : hits.offsets()) {
             QueueEntry entry = machine.messages().floor(offset);
+            if (entry != null && !leader.isLost(entry) && !leader.archiveReads().isLoaded(entry)) {
+                loadFrom(offset, hits, leader);
+                if (meant.isEmpty()) {
+                    leader.archiveReads().awaitLookup(call, entry, () -> find(call, request, fromOffset, leader));
+                    return;
+                }
+                next = newest ? offset + 1 : offset;
+                break;
+            }
             if (entry == null || leader.isLost(entry)) {
                 continue;
             }
@@ -93,6 +104,17 @@ final class FindMessagesHandler implements ApiHandler<FindMessagesRequest> {
                 .setNewestFirst(newest)
                 .setQueueInstead(request.getHeld());
         answer(call, leader, newest ? meant.descendingMap() : meant, header);
+    }
+
+    /** Loads the next hits side by side. */
+    private static void loadFrom(long offset, KeyHits hits, LeaderContext leader) {
+        leader.archiveReads()
+                .readableHits(hits.offsets().stream()
+                        .dropWhile(hit -> hit != offset)
+                        .limit(ArchiveReads.HITS_AHEAD)
+                        .map(leader.machine().messages()::floor)
+                        .filter(Objects::nonNull)
+                        .toList());
     }
 
     private static long hash(FindMessagesRequest request) {

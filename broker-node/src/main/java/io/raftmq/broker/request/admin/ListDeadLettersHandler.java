@@ -82,6 +82,12 @@ final class ListDeadLettersHandler implements ApiHandler<ListDeadLettersRequest>
                 messages.add(entry);
                 shown++;
             }
+            shown = leader.archiveReads().readableHits(messages);
+            if (shown == 0 && !messages.isEmpty()) {
+                leader.archiveReads().awaitLookup(call, messages.get(0), () -> answer(call, leader, request));
+                return;
+            }
+            messages.subList(shown, messages.size()).clear();
         }
         ListDeadLettersResponse.Builder answer = ListDeadLettersResponse.newBuilder()
                 .addAllBatches(BatchRefs.of(messages))

@@ -102,6 +102,10 @@ final class TraceMessageHandler implements ApiHandler<TraceMessageRequest> {
             } else {
                 entry = queued(offset);
             }
+            if (entry != null && !leader.archiveReads().isLoaded(entry)) {
+                leader.archiveReads().awaitLookup(call, entry, () -> new Trace(call, request, access, leader).answer());
+                return;
+            }
             if (entry == null || leader.isLost(entry)) {
                 call.answer(answer.build());
                 return;

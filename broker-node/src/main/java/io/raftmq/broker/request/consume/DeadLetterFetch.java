@@ -51,6 +51,14 @@ record DeadLetterFetch(Call call, FetchRequest request, long deadlineNanos, Flow
         if (letters.isEmpty() && !last) {
             return Attempt.WAITING;
         }
+        if (leader.archiveReads().isActive()) {
+            List<QueueEntry> readable = ArchivedFetches.readable(
+                    letters.stream().map(DeadLetterQueues::entryOf).toList(), request, leader, this);
+            if (readable == null) {
+                return Attempt.ANSWERED;
+            }
+            letters = letters.subList(0, readable.size());
+        }
         FetchResponse.Builder answer =
                 FetchResponse.newBuilder().setEndOffset(end).setNextOffset(end);
         List<QueueEntry> messages = new ArrayList<>();

@@ -114,6 +114,10 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
         private final FetchRequest request;
         private long deadlineNanos;
         private boolean pauses;
+
+        /** It has waited for the archive, and does not wait again for more bytes or for a second pause. */
+        private boolean loading;
+
         private int mostBatches = Waits.MAX_BATCHES;
         /** Up to here the queue was looked at while waiting; what lies before it is counted and not looked at again. */
         private long lookedTo;
@@ -150,7 +154,7 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
 
         @Override
         public Attempt attempt(LeaderContext leader, boolean last) {
-            if (pauses && !last) {
+            if (pauses && !last && !loading) {
                 return Attempt.WAITING;
             }
             PartitionMachine machine = leader.machine();
@@ -170,7 +174,7 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
                 return Attempt.ANSWERED;
             }
             List<QueueEntry> fresh = scan(machine, lookedTo);
-            if (!last && request.getMaxWaitMs() > 0 && isTooLittle(fresh)) {
+            if (!last && !loading && request.getMaxWaitMs() > 0 && isTooLittle(fresh)) {
                 leader.leader()
                         .reads()
                         .fetched(Fences.committingGroup(request), request.getOffset(), request.getOffset(), List.of());
@@ -178,13 +182,20 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
                 return Attempt.WAITING;
             }
             List<QueueEntry> batches = lookedTo == request.getOffset() ? fresh : scan(machine, request.getOffset());
-            if (!last && beginsPause(flow.pause(leader, batches))) {
+            batches = ArchivedFetches.readable(
+                    range.clip(batches), request, leader, PausableFetch.of(this, request, flow));
+            if (batches == null) {
+                loading = true;
+                return Attempt.ANSWERED;
+            }
+            if (!last && !pauses && beginsPause(flow.pause(leader, batches))) {
+                loading = false;
                 return Attempt.WAITING;
             }
             String group = Fences.group(request);
             FetchResponse.Builder header =
                     FetchResponse.newBuilder().setLogStartOffset(start).setEndOffset(end);
-            batches = withoutLost(leader, range.clip(batches), header);
+            batches = withoutLost(leader, batches, header);
             FetchCut cut =
                     FetchCut.of(batches, request.getOffset(), flow.allowance(call, request.getTopicUid(), group));
             if (!BatchRefs.reserve(call, cut.batches())) {

@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.partition.result.FetchRange;
+import io.raftmq.broker.replica.read.ArchiveReads;
 import io.raftmq.broker.replica.read.Sifted;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
@@ -49,6 +50,10 @@ final class FilteredFetch implements Poll {
     private final FlowControl flow;
     private long position;
     private boolean sifting;
+
+    /** The latest sift had to wait for the archive. */
+    private boolean loading;
+
     private List<QueueEntry> found = List.of();
     private List<BitSet> passing = List.of();
     private @Nullable Failure failure;
@@ -97,7 +102,7 @@ final class FilteredFetch implements Poll {
     public Attempt attempt(LeaderContext leader, boolean last) {
         Failure unreadable = failure != null ? failure : limit.failure();
         if (unreadable != null) {
-            call.fail(unreadable);
+            call.fail(loading && !request.hasFence() ? ArchiveReads.finalIfDamaged(unreadable) : unreadable);
             return Attempt.ANSWERED;
         }
         PartitionMachine machine = leader.machine();
@@ -122,6 +127,10 @@ final class FilteredFetch implements Poll {
         boolean atEnd = !sifting && (position == machine.endOffset() || limit.stopsAt(position));
         if (found.isEmpty() && !last && position < range.end() && !(atEnd && !waitsForMore)) {
             return Attempt.WAITING;
+        }
+        if (sifting && loading && position == request.getOffset()) {
+            call.fail(leader.archiveReads().unavailable());
+            return Attempt.ANSWERED;
         }
         if (found.isEmpty() && limit.stopsAt(position)) {
             filters.reportStopped(request);
@@ -152,6 +161,7 @@ final class FilteredFetch implements Poll {
             long end = stretch.get(stretch.size() - 1).endOffset();
             if (!readable.isEmpty()) {
                 sifting = true;
+                loading = !leader.archiveReads().isLoaded(readable.get(0));
                 leader.sift(
                         readable,
                         filter,
@@ -188,13 +198,21 @@ final class FilteredFetch implements Poll {
                 passing.add(passes);
             }
         }
-        position = end;
+        int done = sifted.passing().size();
+        position = done == entries.size()
+                ? end
+                : Math.max(position, entries.get(done).baseOffset());
         now.retryPolls();
     }
 
     private void answer(LeaderContext leader) {
+        List<QueueEntry> readable =
+                ArchivedFetches.readable(found, request, leader, PausableFetch.of(this, request, flow));
+        if (readable == null) {
+            return;
+        }
         String group = Fences.group(request);
-        FetchCut cut = FetchCut.of(found, passing::get, flow.allowance(call, request.getTopicUid(), group));
+        FetchCut cut = FetchCut.of(readable, passing::get, flow.allowance(call, request.getTopicUid(), group));
         List<QueueEntry> sent = cut.batches();
         if (!BatchRefs.reserve(call, sent)) {
             return;
