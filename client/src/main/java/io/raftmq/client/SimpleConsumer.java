@@ -25,6 +25,9 @@ public interface SimpleConsumer extends AutoCloseable {
      * <p>A call returns at most 16 MiB uncompressed, or one batch, so it may return fewer than {@code max} messages
      * while more are available. An interrupted call fails with INTERRUPTED and leaves no message leased.
      *
+     * <p>A call that found no message fails with the retryable code BUSY if the next ones are archived and the object
+     * store is unavailable.
+     *
      * @param max the maximum number of messages, 1 to 1,000
      * @param invisible the lease duration, 1 s to 12 h
      * @param wait how long to wait for the first message before returning an empty list

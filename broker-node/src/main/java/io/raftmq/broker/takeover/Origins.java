@@ -81,16 +81,17 @@ final class Origins {
         GroupId named = new GroupId(topic.uid(), id == null ? 0 : id.partition());
         if (id != null) {
             ListOffsetsResponse bounds = bounds(named);
-            long offset = id.position(bounds.getEndOffset());
-            if (offset >= bounds.getLogStartOffset()) {
+            long newest = id.position(bounds.getEndOffset());
+if (newest >= 0 && newest < bounds.getLogStartOffset()) {
+return new Origin(named, newest, false);
+}
+for (long offset : id.positions(bounds.getLogStartOffset(), bounds.getEndOffset())) {
                 Response<FetchResponse> read = calls.fetch(named, "", offset, 1);
                 if (Copies.decode(read.header().getBatchesList(), read.payload()).stream()
                         .anyMatch(stored -> stored.offset() == offset && isOriginal(named, stored, copy))) {
                     return new Origin(named, offset, true);
                 }
-            } else if (offset >= 0) {
-                return new Origin(named, offset, false);
-            }
+            } 
         }
         List<GroupId> all = IntStream.range(0, topic.partitions())
                 .mapToObj(number -> new GroupId(topic.uid(), number))

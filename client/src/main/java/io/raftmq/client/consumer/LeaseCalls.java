@@ -226,7 +226,11 @@ final class LeaseCalls {
             var unused = of(uid).handBack(from, Leased.unwanted(reply.header()).surplus());
             throw e;
         }
-        if (!leased.messages().isEmpty()) {
+        RequestException outage = leased.outage();
+if (outage != null) {
+skipped(from, outage);
+}
+if (!leased.messages().isEmpty()) {
             expansion = leased.expansion();
         }
         // A timeout of a prefetch lease is no attempt, so a batch that never decodes would otherwise come for ever.

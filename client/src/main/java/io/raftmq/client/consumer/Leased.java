@@ -1,4 +1,7 @@
 package io.raftmq.client.consumer;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.net.RequestException;
+import org.jspecify.annotations.Nullable;
 
 import io.raftmq.client.Lease;
 import io.raftmq.client.MessageView;
@@ -23,13 +26,13 @@ import org.slf4j.LoggerFactory;
  * @param surplus leased and not decoded, to be handed back; all of it is behind the decoded messages
  * @param damaged leased in batches that could not be decoded
  * @param expansion by how much its batches grow when they are decompressed, at least 1
+ * @param outage why there are no messages although some wait in the archive; null otherwise
  */
 record Leased(
         List<MessageView> messages,
         Set<Long> suspects,
         List<LeasedOffset> surplus,
-        List<LeasedOffset> damaged,
-        double expansion) {
+        List<LeasedOffset> damaged, double expansion, @Nullable RequestException outage) {
     private static final Logger LOG = LoggerFactory.getLogger(Leased.class);
     /** No receive leases more. */
     private static final int MAX_RUN = 1_000;
@@ -109,6 +112,7 @@ record Leased(
                 }
             }
         }
-        return new Leased(messages, Set.copyOf(header.getSuspectsList()), surplus, damaged, expansion);
+        RequestException outage = header.getArchiveOutage().isEmpty() ? null : RequestException.result(ErrorCode.BUSY.id(), header.getArchiveOutage());
+return new Leased(messages, Set.copyOf(header.getSuspectsList()), surplus, damaged, expansion, outage);
     }
 }

@@ -1,4 +1,6 @@
 package io.raftmq.client.consumer;
+import java.util.HashMap;
+import java.util.Map;
 
 import io.raftmq.client.MessageView;
 import io.raftmq.client.TopicPartition;
@@ -38,7 +40,10 @@ final class Sweep {
     /** Of those, the ones that could not be asked the last time. */
     private final Set<TopicPartition> failed = new HashSet<>();
 
-    private final CompletableFuture<List<MessageView>> result = new CompletableFuture<>();
+    /** Reported at the end, if no partition had messages. */
+private final Map<TopicPartition, RequestException> outages = new HashMap<>();
+
+private final CompletableFuture<List<MessageView>> result = new CompletableFuture<>();
     private List<TopicPartition> partitions = List.of();
     private int turn;
     private long deadlineNanos;
@@ -139,7 +144,9 @@ final class Sweep {
         }
         boolean over = left().isZero();
         TopicPartition next = next(partition -> over ? !asked.contains(partition) : !watches.isWatched(partition));
-        if (!watches.isOpen() || (next == null && over)) {
+        if (watches.isOpen() && next == null && over && !outages.isEmpty()) {
+result.completeExceptionally(outages.values().iterator().next());
+} else if (!watches.isOpen() || (next == null && over)) {
             result.complete(List.of());
         } else if (next == null) {
             Completion.then(watches.await(partitions, nextWait()), woken -> stepAnew(), result::completeExceptionally);
@@ -170,14 +177,16 @@ final class Sweep {
         }
         Completion.then(
                 calls.receive(partition, what, () -> watches.isOpen() && !result.isDone()),
-                leased -> answered(partition, leased.messages(), settled),
+                leased -> answered(partition, leased, settled),
                 failure -> {
                     settled.complete(null);
                     refused(partition, failure);
                 });
     }
 
-    private void answered(TopicPartition partition, List<MessageView> messages, CompletableFuture<Void> settled) {
+    private void answered(TopicPartition partition, Leased leased, CompletableFuture<Void> settled) {
+List<MessageView> messages = leased.messages();
+outages.compute(partition, (same, earlier) -> leased.outage());
         failed.remove(partition);
         if (messages.isEmpty()) {
             settled.complete(null);

@@ -23,12 +23,15 @@ final class DueFilter {
     private final Matches own;
     private final MessagePlaces places;
     private final ConsumerGroup group;
-    private final boolean roomForRetired;
+    private final LeaseBudget budget;
+private final boolean roomForRetired;
     private final List<Run> taken = new ArrayList<>();
     private final List<OffsetRange> unwanted = new ArrayList<>();
     private long messagesLeft;
 
-    DueFilter(Sifting sifting, MessagePlaces places, ConsumerGroup group, boolean roomForRetired) {
+
+    DueFilter(Sifting sifting, MessagePlaces places, ConsumerGroup group, LeaseBudget budget, boolean roomForRetired) {
+this.budget = budget;
         this.sifting = sifting;
         this.own = sifting.screen().outstanding();
         this.places = places;
@@ -39,7 +42,8 @@ final class DueFilter {
     /** The parts of these runs that the receiver may have, until they hold {@code maxMessages} or more. */
     List<Run> select(List<Run> due, int maxMessages) {
         messagesLeft = maxMessages;
-        for (Run run : due) {
+taken.clear();
+for (Run run : due) {
             long offset = run.first();
             while (offset < run.end() && !isDone()) {
                 offset = step(run, offset);
@@ -48,7 +52,9 @@ final class DueFilter {
         return taken;
     }
 
-    /** How many messages at the start of a range the receiver is known to want. */
+    
+
+/** How many messages at the start of a range the receiver is known to want. */
     int countWanted(OffsetRange range) {
         long offset = range.first();
         while (offset < range.end() && (offset >= sifting.checkedFrom() || own.passes(offset))) {
@@ -62,7 +68,7 @@ final class DueFilter {
     }
 
     private boolean isDone() {
-        return messagesLeft <= 0
+        return messagesLeft <= 0 || budget.hasTooManyMisses()
                 || sifting.dismissed() >= MAX_DROPPED
                 || sifting.unchecked().size() >= MAX_UNCHECKED;
     }
@@ -108,7 +114,10 @@ final class DueFilter {
             return offset + 1;
         }
         long end = Math.min(run.end(), batch.endOffset());
-        // The next messages of a lane are often in the same batch, and become due one at a time.
+        if (budget.mustLoad(batch, run.attempt() > 0)) {
+return end;
+}
+// The next messages of a lane are often in the same batch, and become due one at a time.
         sifting.unchecked()
                 .add(new Sifting.Unchecked(
                         batch, offset, run.lane() == 0 ? end : Math.min(batch.endOffset(), offset + Long.SIZE)));

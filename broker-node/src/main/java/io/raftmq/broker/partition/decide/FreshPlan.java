@@ -59,6 +59,9 @@ final class FreshPlan {
     private int leased;
     private int parked;
 
+/** One cursor waits for an archived batch. The others stop too, or a lower priority would overtake it. */
+private boolean awaitsLoad;
+
     /** @param from what the group consumes, {@code queue} mostly */
     FreshPlan(
             GroupQueue from, QueueIndex queue, ConsumerGroup group, Delivery delivery, LeaseBudget budget, Room room) {
@@ -293,7 +296,11 @@ final class FreshPlan {
     }
 
     private void lease(SegmentList way, QueueEntry batch, long offset, int most, long lane) {
-        int count = budget.take(batch, offset, offset + most);
+        if (budget.mustLoad(batch, false)) {
+awaitsLoad = true;
+return;
+}
+int count = budget.take(batch, offset, offset + most);
         add(way, count, Fate.LEASED, lane);
         leased += count;
     }
@@ -306,7 +313,7 @@ final class FreshPlan {
     }
 
     private boolean hasRoom() {
-        return !budget.isSpent() && messagesOfRoom > 0 && runsOfRoom > 0;
+        return !awaitsLoad && !budget.isSpent() && messagesOfRoom > 0 && runsOfRoom > 0;
     }
 
     /** Messages whose time to live was over. */

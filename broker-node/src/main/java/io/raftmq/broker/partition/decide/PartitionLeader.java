@@ -287,19 +287,22 @@ public final class PartitionLeader {
      * position and is waited for. STALE_SUBSCRIPTION, INVALID_ARGUMENT, BUSY (table at its bound, or too many groups).
      */
     public Decision<Received> decideReceive(ReceiveRequest request, long nowMs) {
-        return receive.decide(request, null, bytes -> true, nowMs);
+        return decideReceive(request, null, bytes -> true, nowMs);
     }
 
     /** As {@link #decideReceive(ReceiveRequest, long)}, for a group with a filter: only what is known to pass is leased. */
     public Decision<Received> decideReceive(ReceiveRequest request, Sifting sifting, long nowMs) {
-        return receive.decide(request, sifting, bytes -> true, nowMs);
+        return decideReceive(request, sifting, bytes -> true, nowMs);
     }
 
     /** Leases nothing unless {@code memory} accepts the stored size of the batches. */
     public Decision<Received> decideReceive(
             ReceiveRequest request, @Nullable Sifting sifting, LongPredicate memory, long nowMs) {
-        return receive.decide(request, sifting, memory, nowMs);
-    }
+        return decideReceive(request, sifting, memory, ReadableBatches.ALL, nowMs); }
+
+/** Leases only messages of readable batches. */
+public Decision<Received> decideReceive(ReceiveRequest request, @Nullable Sifting sifting, LongPredicate memory, ReadableBatches readable, long nowMs) {
+return receive.decide(request, sifting, memory, readable, nowMs); }
 
     /**
      * Prepares a handover of leadership: until {@code restMs} from now no message is leased, so that none was given out under a

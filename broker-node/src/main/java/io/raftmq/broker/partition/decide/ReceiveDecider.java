@@ -83,7 +83,7 @@ final class ReceiveDecider {
     }
 
     /** @param sifting what is known of the group's filter; null if it has none */
-    Decision<Received> decide(ReceiveRequest request, @Nullable Sifting sifting, LongPredicate memory, long nowMs) {
+    Decision<Received> decide(ReceiveRequest request, @Nullable Sifting sifting, LongPredicate memory, ReadableBatches readable, long nowMs) {
         Decision.Refused<Received> refused = refusal(request);
         if (refused != null) {
             return refused;
@@ -119,7 +119,7 @@ final class ReceiveDecider {
         if (request.getSubscriptionVersion() > group.subscriptionVersion()) {
             waitFor = pipeline.append(new RaiseSubscription(group.number(), request.getSubscriptionVersion()), time);
         }
-        return lease(request, sifting, memory, group, from, waitFor, time);
+        return lease(request, sifting, memory, readable, group, from, waitFor, time);
     }
 
     /** A cursor in the letters of a group whose deletion is not applied yet would skip those of the next group with its name. */
@@ -151,8 +151,7 @@ final class ReceiveDecider {
     private Decision<Received> lease(
             ReceiveRequest request,
             @Nullable Sifting sifting,
-            LongPredicate memory,
-            ConsumerGroup group,
+            LongPredicate memory, ReadableBatches readable, ConsumerGroup group,
             GroupQueue from,
             @Nullable ProposedEntry waitFor,
             long time) {
@@ -161,19 +160,19 @@ final class ReceiveDecider {
                 ? request.getInvisibleMs()
                 : (int) failures.settingsOf(group).consumeTimeoutMs();
         int laneMs = request.getLaneInvisibleMs() > 0 ? request.getLaneInvisibleMs() : invisibleMs;
-        LeaseBudget budget = new LeaseBudget(request.getWatch() ? 1 : request.getMaxMessages(), maxBytes);
+        LeaseBudget budget = new LeaseBudget(request.getWatch() ? 1 : request.getMaxMessages(), maxBytes, readable);
         Delivery delivery = new Delivery(time, Math.max(1, request.getLaneRun()), request.getOrderly());
         ProposedEntry before = pipeline.latest();
         DueFilter filter = sifting == null
                 ? null
-                : new DueFilter(sifting, places, group, room(group).isBelow(DROP_RETIRED_PERCENT));
+                : new DueFilter(sifting, places, group, budget, room(group).isBelow(DROP_RETIRED_PERCENT));
         boolean newNext = spills.isNewMessageNext(group);
         DuePlan due = new DuePlan(places, queue, delivery, budget, filter);
         if (!failures.sweep(group, time)) {
             boolean newToo = !request.getWatch()
                     && group.cursor() < from.end()
                     && (room(group).messages() > 0 || spills.tails().canMakeRoom(group, delivery));
-            due.take(group, due(group, sifting, newToo, budget.messagesLeft(), time));
+            due.take(group, due(group, sifting, newToo, budget.messagesLeft(), time), () -> spills.due(group, time, Integer.MAX_VALUE));
         }
         if (!due.unwanted().isEmpty()) {
             waitFor = pipeline.append(

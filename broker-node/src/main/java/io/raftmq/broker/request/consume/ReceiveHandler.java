@@ -60,10 +60,7 @@ final class ReceiveHandler implements ApiHandler<ReceiveRequest> {
                 return;
             }
             long now = monotonicNanos.getAsLong();
-            boolean sifts = filter.selection().own() != Filter.ALL;
-            long deadline = sifts
-                    ? Waits.sifting(now, request.getMaxWaitMs())
-                    : Waits.deadlineNanos(now, request.getMaxWaitMs());
+            
             partition.submit(call, leader -> {
                 if (!leader.isRidOfDeleted(call, request.getGroup(), partitions.image())) {
                     return;
@@ -75,14 +72,9 @@ final class ReceiveHandler implements ApiHandler<ReceiveRequest> {
                         withStart(request, leader),
                         filter,
                         filters,
-                        deadline,
-                        flow,
+                        now, flow,
                         cancelled);
-                if (sifts || request.getMaxWaitMs() > 0) {
-                    leader.attemptOrPark(poll);
-                } else {
-                    poll.attempt(leader, true);
-                }
+                leader.attemptOrPark(poll);
             });
         }
     }

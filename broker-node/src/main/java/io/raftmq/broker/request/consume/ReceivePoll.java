@@ -1,4 +1,6 @@
 package io.raftmq.broker.request.consume;
+import io.raftmq.broker.partition.decide.ReadableBatches;
+import io.raftmq.broker.request.common.Waits;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
@@ -39,16 +41,19 @@ import org.jspecify.annotations.Nullable;
 
 /** One receive, until it is answered. Owned by the partition's loop. */
 final class ReceivePoll implements Poll {
-    /** While messages for other members are due, the table cannot tell when the next one for this member is. */
+    /** While archived messages or those for other members are due, the table cannot tell when the next one for this member is. */
     private static final int LOOK_AGAIN_MS = 250;
 
-    private final Call call;
+    private static final int FILTER_LOOKAHEAD_BATCHES = 256;
+
+private final Call call;
     private final PartitionRuntime partition;
     private final BrokerCounters counters;
     private final ReceiveRequest request;
 
     private final GroupFilters filters;
-    private final long deadlineNanos;
+    private final long arrivedNanos;
+private final long deadlineNanos;
     /** Receives with one version have the same filter. */
     private final String fate;
 
@@ -59,7 +64,10 @@ final class ReceivePoll implements Poll {
     /** It waits for a quota, which may be its client's alone. */
     private boolean throttled;
 
-    private boolean lacksMemory;
+    /** It outstays a short deadline for a load from the archive. */
+private boolean loading;
+
+private boolean lacksMemory;
 
     private long retryAtMs = Long.MAX_VALUE;
 
@@ -70,8 +78,7 @@ final class ReceivePoll implements Poll {
             ReceiveRequest request,
             GroupFilters.Resolved resolved,
             GroupFilters filters,
-            long deadlineNanos,
-            FlowControl flow,
+            long arrivedNanos, FlowControl flow,
             CancelledReceives cancelled) {
         this.cancelled = cancelled;
         this.flow = flow;
@@ -82,7 +89,8 @@ final class ReceivePoll implements Poll {
         this.fate = request.getGroup() + ' ' + request.getSubscriptionVersion();
         this.resolved = resolved;
         this.filters = filters;
-        this.deadlineNanos = deadlineNanos;
+        this.arrivedNanos = arrivedNanos;
+this.deadlineNanos = sifts() ? Waits.sifting(arrivedNanos, request.getMaxWaitMs()) : Waits.deadlineNanos(arrivedNanos, request.getMaxWaitMs());
     }
 
     @Override
@@ -92,7 +100,7 @@ final class ReceivePoll implements Poll {
 
     @Override
     public long deadlineNanos() {
-        return deadlineNanos;
+        return loading ? Waits.deadlineNanos(arrivedNanos, ReceiveLoads.GRACE_MS) : deadlineNanos;
     }
 
     @Override
@@ -106,7 +114,7 @@ final class ReceivePoll implements Poll {
     }
 
     @Override
-    public Attempt attempt(LeaderContext leader, boolean last) {
+    public Attempt attempt(LeaderContext leader, boolean expired) {
         if (!call.isOpen()) {
             call.abandon(); // nothing is leased to who is gone
             return Attempt.ANSWERED;
@@ -116,6 +124,7 @@ final class ReceivePoll implements Poll {
             return Attempt.ANSWERED;
         }
         resolved = current;
+boolean last = expired || (request.getMaxWaitMs() <= 0 && !sifts());
         if (isPaused()) {
             return whilePaused(leader, last);
         }
@@ -136,18 +145,23 @@ final class ReceivePoll implements Poll {
                 ? leader.screens().of(request.getGroup(), selection(), resolved.version(), leader.leader())
                 : null;
         Failure unreadable = known == null ? null : known.takeFailure();
-        if (unreadable != null) {
+        if (unreadable != null && !unreadable.getArchiveUnavailable()) {
             call.fail(unreadable);
             return Attempt.ANSWERED;
         }
         Sifting sifting = known != null ? known.sifting(last) : sifts() ? Sifting.nothingKnown() : null;
-        Decision<Received> decision = decide(leader, within(allowed), sifting);
+        ReceiveLoads loads = leader.archiveReads().isActive() && !StartProbe.is(request) ? new ReceiveLoads(leader.archiveReads()) : null;
+Decision<Received> decision = decide(leader, within(allowed), sifting, loads == null ? ReadableBatches.ALL : loads);
         if (lacksMemory) {
             return Attempt.ANSWERED;
         }
         if (known != null && sifting != null) {
             known.read(sifting, leader, partition);
-        }
+if (loads != null && isInVain(decision)) {
+loads.addNextFiltered(unfiltered(leader, sifting), selection().own());
+}
+}
+ReceiveLoads missing = loads != null && loads.isMissingAny() && isInVain(decision) ? loads : null;
         if (decision instanceof Decision.Refused<Received> refused) {
             boolean brief = refused.code() == ErrorCode.BUSY || refused.code() == ErrorCode.NOT_READY;
             if (brief && !last && request.getMaxWaitMs() > 0) {
@@ -163,13 +177,23 @@ final class ReceivePoll implements Poll {
         }
 
         if (decision instanceof Decision.Await<Received> await) {
-            await.entry().whenSettled(outcome -> settled(leader, outcome, await.answer(), last));
+            Runnable release = loads == null ? () -> {} : leader.archiveReads().hold(await.answer().batches());
+await.entry().whenSettled(outcome -> {
+try {
+settled(leader, outcome, await.answer(), missing, missing == null ? last : expired);
+} finally {
+release.run();
+}
+});
             return Attempt.ANSWERED;
         }
         Received received = ((Decision.Done<Received>) decision).answer();
         counters.expired(received.expired());
-        if (received.isInVain() && !last) {
-            if (known != null && request.getMaxWaitMs() <= 0 && known.isAtEnd(leader)) {
+        if (missing != null) {
+boolean filtering = known != null && !known.isAtEnd(leader) && missing.outage() == null;
+return awaitLoads(leader, missing, request.getMaxWaitMs() > 0 || filtering, expired); }
+loading = false;
+if (received.isInVain() && !last) { if (known != null && request.getMaxWaitMs() <= 0 && known.isAtEnd(leader)) {
                 return attempt(leader, true);
             }
             retryAtMs = sifting != null && sifting.hasLeftDue()
@@ -181,7 +205,37 @@ final class ReceivePoll implements Poll {
         return Attempt.ANSWERED;
     }
 
-    /** A topic's permission does not cover the dead letters in it. */
+    private static boolean isInVain(Decision<Received> decision) {
+return decision instanceof Decision.Done<Received> done ? done.answer().isInVain() : decision instanceof Decision.Await<Received> await && await.answer().isInVain();
+}
+
+private static List<QueueEntry> unfiltered(LeaderContext leader, Sifting sifting) {
+long from = sifting.screen().end();
+return from < leader.machine().endOffset() ? leader.machine().messages().scan(from, Waits.MAX_BYTES, FILTER_LOOKAHEAD_BATCHES) : List.of();
+}
+
+/** A long poll stays parked even if a load has failed, since it may still get local messages. */
+private Attempt awaitLoads(LeaderContext leader, ReceiveLoads missing, boolean waits, boolean expired) {
+loading = missing.isWithinGrace() && request.getMaxWaitMs() < ReceiveLoads.GRACE_MS;
+if (expired || !(waits || loading)) {
+answerUnloaded(missing);
+return Attempt.ANSWERED;
+}
+retryAtMs = leader.nowMs() + LOOK_AGAIN_MS;
+return Attempt.WAITING;
+}
+
+private void answerUnloaded(ReceiveLoads missing) {
+Failure damage = missing.damage();
+if (damage != null) {
+call.fail(damage);
+return;
+}
+Failure outage = missing.outage();
+call.answer(ReceiveResponse.newBuilder().setArchiveOutage(outage == null ? "" : outage.getMessage()).build());
+}
+
+/** A topic's permission does not cover the dead letters in it. */
     private boolean isPaused() {
         return !StartProbe.is(request)
                 && flow.isPaused(
@@ -232,12 +286,11 @@ final class ReceivePoll implements Poll {
                         .build();
     }
 
-    private Decision<Received> decide(LeaderContext leader, ReceiveRequest allowed, @Nullable Sifting sifting) {
-        if (sifting == null) {
-            return leader.leader().decideReceive(allowed, null, this::reserve, leader.nowMs());
+    private Decision<Received> decide(LeaderContext leader, ReceiveRequest allowed, @Nullable Sifting sifting, ReadableBatches readable) { if (sifting == null) {
+            return leader.leader().decideReceive(allowed, null, this::reserve, readable, leader.nowMs());
         }
 
-        Decision<Received> decision = leader.leader().decideReceive(allowed, sifting, this::reserve, leader.nowMs());
+        Decision<Received> decision = leader.leader().decideReceive(allowed, sifting, this::reserve, readable, leader.nowMs());
         Screen screen = sifting.screen(); // begins where the cursor was
         long to = Math.min(screen.end(), leader.leader().siftFrom(request.getGroup()));
         leader.filtered().add(request.getGroup(), screen.first(), to, from -> sifting.countWanted(from, to));
@@ -245,15 +298,14 @@ final class ReceivePoll implements Poll {
         return decision;
     }
 
-    private void settled(LeaderContext leader, Outcome outcome, Received received, boolean last) {
+    private void settled(LeaderContext leader, Outcome outcome, Received received, @Nullable ReceiveLoads missing, boolean last) {
         if (outcome == Outcome.APPLIED) {
             counters.expired(received.expired());
         }
         if (outcome != Outcome.APPLIED) {
             leader.failUnsettled(call, outcome);
         } else if (received.isInVain() && !last) {
-            leader.attemptOrPark(this);
-        } else {
+            leader.attemptOrPark(this); } else if (missing != null) { answerUnloaded(missing); } else {
             answer(leader, received);
         }
     }

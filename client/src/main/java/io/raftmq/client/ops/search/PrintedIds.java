@@ -68,13 +68,15 @@ final class PrintedIds {
                     new MessageId(handle.topicUid(), handle.partition(), handle.position(), true), null, false);
         }
         OffsetId generated = MessageIds.place(id, uid);
-        OffsetId bits = generated == null && OffsetId.isWellFormed(id) ? OffsetId.parse(id) : generated;
+        if (generated != null) {
+return new Place(new MessageId(uid, generated.partition(), MessageIds.offset(id)), null, true);
+}
+OffsetId bits = OffsetId.isWellFormed(id) ? OffsetId.parse(id) : null;
         if (bits == null || !bits.mayBeOf(uid)) {
             return null;
         }
         return new Place(
                 new MessageId(uid, bits.partition(), bits.positionBits(), bits.held()),
-                bits.held() ? null : bits,
-                generated != null);
+                bits.held() ? null : bits, false);
     }
 }

@@ -1,4 +1,7 @@
 package io.raftmq.broker.gateway.common.lease;
+import io.raftmq.client.wire.proto.ReceiveResponse;
+import java.util.stream.Collectors;
+import java.util.Optional;
 
 import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.api.Request;
@@ -42,7 +45,10 @@ final class Feed {
     /** The subscription version of each open watch. */
     private final Map<Source, Long> watched = new HashMap<>();
 
-    private final Set<Source> paused = new HashSet<>();
+    /** Why a partition last said that it cannot load its next messages. */
+private final Map<Source, String> outages = new HashMap<>();
+
+private final Set<Source> paused = new HashSet<>();
     private final Set<Receive> waiting = new LinkedHashSet<>();
     private List<Part> parts = List.of();
     private long metadataIndex = -1;
@@ -215,8 +221,7 @@ final class Feed {
             var ignored = client.poll(Request.of(ApiKey.RECEIVE, watch).retryingFor(Duration.ZERO), () -> true)
                     .whenComplete((response, thrown) -> {
                         watched.remove(source);
-                        if (thrown == null) {
-                            wakeOne();
+                        if (thrown == null) { answered(source, response.header()); wakeOne();
                         } else {
                             // The next receive from the partition reports what is wrong.
                             backOff(source);
@@ -225,7 +230,24 @@ final class Feed {
         });
     }
 
-    /** Leaves a partition that failed alone for a moment. */
+    void answered(Source source, ReceiveResponse response) {
+if (response.getArchiveOutage().isEmpty()) {
+outages.remove(source);
+} else {
+outages.put(source, response.getArchiveOutage());
+}
+}
+
+/** Why messages of some partition are stuck in the archive; empty if none are. */
+Optional<String> archiveOutage() {
+if (outages.isEmpty()) {
+return Optional.empty();
+}
+outages.keySet().retainAll(parts().stream().map(Part::source).collect(Collectors.toSet()));
+return outages.values().stream().findFirst();
+}
+
+/** Leaves a partition that failed alone for a moment. */
     void backOff(Source source) {
         if (paused.add(source)) {
             var unused = client.later(RETRY_MS, () -> {

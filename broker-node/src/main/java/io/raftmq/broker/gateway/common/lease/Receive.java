@@ -1,4 +1,5 @@
 package io.raftmq.broker.gateway.common.lease;
+import io.raftmq.broker.api.Failures;
 
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
@@ -72,12 +73,25 @@ public final class Receive {
         this.deadlineMs = client.nowMs() + demand.waitMs();
     }
 
-    /** Fails with STALE_SUBSCRIPTION if its filter is replaced while it waits. */
+    /**
+ * Fails with STALE_SUBSCRIPTION if its filter is replaced while it waits, and as {@link Futures#isArchiveUnavailable} if its only
+ * messages could not be loaded in time.
+ */
     public CompletableFuture<Optional<Leased>> result() {
         return result;
     }
 
-    /** Ends it without messages, unless it has ended. What is still leased for it is handed back. */
+    /** As {@link #result}, but empty while the archive is unavailable: after an error RocketMQ's consumers pause all partitions. */
+public CompletableFuture<Optional<Leased>> resultOrEmpty() {
+return result.exceptionally(thrown -> {
+if (Futures.isArchiveUnavailable(thrown)) {
+return Optional.empty();
+}
+throw Futures.rethrow(thrown);
+});
+}
+
+/** Ends it without messages, unless it has ended. What is still leased for it is handed back. */
     public void cancel() {
         end(Optional.empty());
     }
@@ -150,8 +164,7 @@ public final class Receive {
         } else if (leftMs > 0) {
             park(leftMs);
         } else {
-            if (failures.isEmpty()) {
-                cancel();
+            if (failures.isEmpty()) { feed.archiveOutage().ifPresentOrElse(this::failForArchive, this::cancel);
             } else if (leftMs + demand.graceMs() > 0
                     && failures.values().stream().anyMatch(Receive::isBrief)) {
                 park(leftMs + demand.graceMs());
@@ -161,7 +174,11 @@ public final class Receive {
         }
     }
 
-    private void park(long ms) {
+    private void failForArchive(String why) {
+fail(new CallFailedException(Failures.archiveUnavailable(why, (int) MAX_PARK_MS)));
+}
+
+private void park(long ms) {
         feed.park(this);
         alarm = client.later(Math.min(ms, MAX_PARK_MS), this::wake);
     }
@@ -222,6 +239,7 @@ public final class Receive {
                     "a receive quota is used up; retry later, or raise it with raftmq quota set");
         }
         failures.remove(source);
+feed.answered(source, response.header());
         int count = 0;
         for (Lease lease : response.header().getLeasesList()) {
             count += lease.getCount();

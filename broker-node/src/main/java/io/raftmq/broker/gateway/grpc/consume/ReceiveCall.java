@@ -58,7 +58,7 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
         }
         rpc.onCancel(receive::cancel);
         rpc.onStop(receive::cancel);
-        return receive.result()
+        return receive.resultOrEmpty()
                 .exceptionally(thrown -> {
                     // The consumer itself has changed its filter, and its next receive has the new one.
                     if (receive.isReplaced()) {

@@ -83,18 +83,8 @@ final class OffsetHandlers {
     }
 
     private static CompletableFuture<Long> earliestTime(Exchange exchange, Topic topic) {
-        return bounds(exchange, topic)
-                .thenCompose(bounds -> exchange.call(Request.of(
-                        ApiKey.FETCH,
-                        FetchRequest.newBuilder()
-                                .setTopicUid(topic.uid())
-                                .setPartition(exchange.request().integer("queueId"))
-                                .setOffset(bounds.getLogStartOffset())
-                                .setMaxBytes(1)
-                                .build())))
-                .thenApply(response -> response.header().getBatchesCount() == 0
-                        ? NO_TIME
-                        : response.header().getBatches(0).getStoreTimeMs());
+        return list(exchange, topic, ListOffsetsRequest.newBuilder().setLatest(true).setWithTimes(true))
+.thenApply(bounds -> bounds.getFirstStoreTimeMs() > 0 ? bounds.getFirstStoreTimeMs() : NO_TIME);
     }
 
     private static CompletableFuture<ListOffsetsResponse> bounds(Exchange exchange, Topic topic) {

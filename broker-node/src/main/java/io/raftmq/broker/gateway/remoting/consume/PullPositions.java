@@ -1,4 +1,5 @@
 package io.raftmq.broker.gateway.remoting.consume;
+import io.raftmq.client.wire.proto.ListOffsetsRequest;
 
 import io.raftmq.broker.gateway.remoting.cluster.Registration;
 import io.raftmq.broker.gateway.remoting.codec.Command;
@@ -174,7 +175,14 @@ final class PullPositions {
                 pullFrom(pull, topicUid));
     }
 
-    boolean isRepeated(Pull pull) {
+    /** An empty response for messages that cannot be read now. PULL_NOT_FOUND would tell an application that it has read them all. */
+CompletableFuture<Command> stay(Pull pull, Topic topic) {
+return OffsetHandlers.list(pull.exchange(), topic, ListOffsetsRequest.newBuilder().setLatest(true))
+.thenApply(queue -> pull.response(ResponseCode.PULL_RETRY_IMMEDIATELY,
+new Fetched(List.of(), pull.offset(), queue.getLogStartOffset(), queue.getEndOffset()), pullFrom(pull, topic.uid())));
+}
+
+boolean isRepeated(Pull pull) {
         Position last = last(pull);
         return last != null && last.step() == Step.REPEATED;
     }
