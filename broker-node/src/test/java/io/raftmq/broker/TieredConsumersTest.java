@@ -22,7 +22,6 @@ import io.raftmq.client.TransactionProducerOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,7 +52,10 @@ class TieredConsumersTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        tier = TierCluster.start(dir, 1, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "grpc.port", "0", "http.port", "0"));
+        tier = TierCluster.start(
+                dir,
+                1,
+                Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "grpc.port", "0", "http.port", "0"));
         producer = tier.client().producer();
         http = new RestClient(tier.nodes().get(0).httpPort());
     }
@@ -83,12 +85,15 @@ class TieredConsumersTest {
         send("old");
         archive();
         tier.failStore();
-        try (SimpleConsumer plain = consumer("plain", topic, "*"); SimpleConsumer filtered = consumer("filtered", topic, "paid")) {
+        try (SimpleConsumer plain = consumer("plain", topic, "*");
+                SimpleConsumer filtered = consumer("filtered", topic, "paid")) {
             awaitOutage(plain);
             awaitOutage(filtered);
-            Nodes.await("HTTP reports the outage", () -> httpReceive().toString().matches("503 .*the store is down.*"));
+            Nodes.await(
+                    "HTTP reports the outage", () -> httpReceive().toString().matches("503 .*the store is down.*"));
             assertEmptyForRocketMq();
-            assertThat(remoting.ask(requests("pull").of(EARLIEST_STORE_TIME)).number("timestamp")).isPositive();
+            assertThat(remoting.ask(requests("pull").of(EARLIEST_STORE_TIME)).number("timestamp"))
+                    .isPositive();
 
             tier.restoreStore();
             expect(plain, "old", 1);
@@ -129,7 +134,8 @@ class TieredConsumersTest {
     @Test
     void anArchivedRetryWaitsWhileNewMessagesFlowAndCanBecomeADeadLetter() throws Exception {
         send("old");
-        try (SimpleConsumer consumer = consumer("workers", topic, "*"); SimpleConsumer auditor = consumer("auditor", "%DLQ%" + topic + "workers", "*")) {
+        try (SimpleConsumer consumer = consumer("workers", topic, "*");
+                SimpleConsumer auditor = consumer("auditor", "%DLQ%" + topic + "workers", "*")) {
             MessageView old = expect(consumer, "old", 1);
             archive();
             tier.blockStore();
@@ -148,18 +154,25 @@ class TieredConsumersTest {
 
             tier.restoreStore();
             expect(auditor, "old", 1);
-            assertThat(tier.client().admin().resendDeadLetters(topic + "workers", DeadLetterFilter.all())).isOne();
+            assertThat(tier.client().admin().resendDeadLetters(topic + "workers", DeadLetterFilter.all()))
+                    .isOne();
             expect(consumer, "old", 1);
         }
     }
 
     @Test
     void anOldTransactionIsCheckedAndDeliveredDuringAnOutage() throws Exception {
-        TransactionProducerOptions options = TransactionProducerOptions.builder("payments").topic(topic)
-                .firstCheck(Duration.ofMillis(300)).checkInterval(Duration.ofMillis(200)).build();
+        TransactionProducerOptions options = TransactionProducerOptions.builder("payments")
+                .topic(topic)
+                .firstCheck(Duration.ofMillis(300))
+                .checkInterval(Duration.ofMillis(200))
+                .build();
         AtomicBoolean known = new AtomicBoolean();
         try (SimpleConsumer consumer = consumer("workers", topic, "*");
-             TransactionProducer transactions = tier.client().transactionProducer(options, check -> known.get() ? TransactionDecision.COMMIT : TransactionDecision.UNKNOWN)) {
+                TransactionProducer transactions = tier.client()
+                        .transactionProducer(
+                                options,
+                                check -> known.get() ? TransactionDecision.COMMIT : TransactionDecision.UNKNOWN)) {
             transactions.begin(List.of(Message.builder(topic).body("half").build()));
             String large = "x".repeat(100_000);
             send(large);
@@ -185,8 +198,11 @@ class TieredConsumersTest {
 
     private void assertFirstDeliveries() throws Exception {
         Nodes.await("a pulled message", () -> pull().code() == ResponseCode.SUCCESS);
-        assertThat(Popped.await(this::pop).get(0)).extracting(Popped::offset, Popped::reconsumeTimes).containsExactly(0L, 0);
-        var received = grpc.receive(new GrpcRequests(topic, topic + "grpc").receive()).get(0);
+        assertThat(Popped.await(this::pop).get(0))
+                .extracting(Popped::offset, Popped::reconsumeTimes)
+                .containsExactly(0L, 0);
+        var received =
+                grpc.receive(new GrpcRequests(topic, topic + "grpc").receive()).get(0);
         assertThat(received.getBody().toStringUtf8()).isEqualTo("old");
         assertThat(received.getSystemProperties().getDeliveryAttempt()).isOne();
         RestClient.Reply reply = httpReceive();
@@ -204,7 +220,11 @@ class TieredConsumersTest {
     }
 
     private SimpleConsumer consumer(String group, String from, String filter) {
-        return tier.client().simpleConsumer(SimpleConsumerOptions.builder(topic + group).subscribe(from, filter).startFrom(StartFrom.earliest()).build());
+        return tier.client()
+                .simpleConsumer(SimpleConsumerOptions.builder(topic + group)
+                        .subscribe(from, filter)
+                        .startFrom(StartFrom.earliest())
+                        .build());
     }
 
     private static void awaitOutage(SimpleConsumer consumer) throws Exception {
@@ -239,13 +259,18 @@ class TieredConsumersTest {
     }
 
     private Status grpcStatus() throws Exception {
-        GrpcProbe.Call call = grpc.open("ReceiveMessage", new GrpcRequests(topic, topic + "grpc").receive().build());
+        GrpcProbe.Call call = grpc.open(
+                "ReceiveMessage",
+                new GrpcRequests(topic, topic + "grpc").receive().build());
         call.end();
         assertThat(call.responses).hasSize(1);
         return ReceiveMessageResponse.parseFrom(call.responses.remove()).getStatus();
     }
 
     private RestClient.Reply httpReceive() throws Exception {
-        return http.call(null, "POST /groups/" + topic + "http/receive", "{'topic': '" + topic + "', 'wait': '0s', 'lease': '1h'}");
+        return http.call(
+                null,
+                "POST /groups/" + topic + "http/receive",
+                "{'topic': '" + topic + "', 'wait': '0s', 'lease': '1h'}");
     }
 }

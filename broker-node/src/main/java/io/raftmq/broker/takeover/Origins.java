@@ -82,16 +82,16 @@ final class Origins {
         if (id != null) {
             ListOffsetsResponse bounds = bounds(named);
             long newest = id.position(bounds.getEndOffset());
-if (newest >= 0 && newest < bounds.getLogStartOffset()) {
-return new Origin(named, newest, false);
-}
-for (long offset : id.positions(bounds.getLogStartOffset(), bounds.getEndOffset())) {
+            if (newest >= 0 && newest < bounds.getLogStartOffset()) {
+                return new Origin(named, newest, false);
+            }
+            for (long offset : id.positions(bounds.getLogStartOffset(), bounds.getEndOffset())) {
                 Response<FetchResponse> read = calls.fetch(named, "", offset, 1);
                 if (Copies.decode(read.header().getBatchesList(), read.payload()).stream()
                         .anyMatch(stored -> stored.offset() == offset && isOriginal(named, stored, copy))) {
                     return new Origin(named, offset, true);
                 }
-            } 
+            }
         }
         List<GroupId> all = IntStream.range(0, topic.partitions())
                 .mapToObj(number -> new GroupId(topic.uid(), number))

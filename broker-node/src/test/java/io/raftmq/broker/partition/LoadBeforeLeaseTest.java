@@ -73,7 +73,9 @@ class LoadBeforeLeaseTest {
 
         receive(p.receiveRequest(1), afterElection);
 
-        assertThat(afterElection.unchecked()).extracting(Sifting.Unchecked::from).containsExactly(2L);
+        assertThat(afterElection.unchecked())
+                .extracting(Sifting.Unchecked::from)
+                .containsExactly(2L);
     }
 
     @Test
@@ -135,14 +137,17 @@ class LoadBeforeLeaseTest {
             }
         }
         assertThat(acked).as("seed %d", seed).hasSize(lanes.length).doesNotHaveDuplicates();
-        acked.stream().filter(offset -> lanes[offset.intValue()] > 0)
+        acked.stream()
+                .filter(offset -> lanes[offset.intValue()] > 0)
                 .collect(Collectors.groupingBy(offset -> lanes[offset.intValue()]))
-                .values().forEach(lane -> assertThat(lane).as("seed %d", seed).isSorted());
+                .values()
+                .forEach(lane -> assertThat(lane).as("seed %d", seed).isSorted());
     }
 
     private void produce(MessageTraits... messages) {
         for (MessageTraits message : messages) {
-            p.committed(p.leader.decideProduce(message.equals(PLAIN) ? TestBatches.plain(1) : TestBatches.with(List.of(message)), p.now));
+            p.committed(p.leader.decideProduce(
+                    message.equals(PLAIN) ? TestBatches.plain(1) : TestBatches.with(List.of(message)), p.now));
         }
     }
 
@@ -172,6 +177,9 @@ class LoadBeforeLeaseTest {
     }
 
     private static List<Long> offsets(Received received) {
-        return received.leases().stream().flatMap(run -> LongStream.range(run.firstOffset(), run.firstOffset() + run.count()).boxed()).toList();
+        return received.leases().stream()
+                .flatMap(run -> LongStream.range(run.firstOffset(), run.firstOffset() + run.count())
+                        .boxed())
+                .toList();
     }
 }

@@ -227,10 +227,10 @@ final class LeaseCalls {
             throw e;
         }
         RequestException outage = leased.outage();
-if (outage != null) {
-skipped(from, outage);
-}
-if (!leased.messages().isEmpty()) {
+        if (outage != null) {
+            skipped(from, outage);
+        }
+        if (!leased.messages().isEmpty()) {
             expansion = leased.expansion();
         }
         // A timeout of a prefetch lease is no attempt, so a batch that never decodes would otherwise come for ever.

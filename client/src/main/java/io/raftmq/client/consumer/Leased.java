@@ -1,10 +1,9 @@
 package io.raftmq.client.consumer;
-import io.raftmq.client.wire.ErrorCode;
-import io.raftmq.client.net.RequestException;
-import org.jspecify.annotations.Nullable;
 
 import io.raftmq.client.Lease;
 import io.raftmq.client.MessageView;
+import io.raftmq.client.net.RequestException;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.proto.DeadLetterInfo;
 import io.raftmq.client.wire.proto.ReceiveResponse;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +32,9 @@ record Leased(
         List<MessageView> messages,
         Set<Long> suspects,
         List<LeasedOffset> surplus,
-        List<LeasedOffset> damaged, double expansion, @Nullable RequestException outage) {
+        List<LeasedOffset> damaged,
+        double expansion,
+        @Nullable RequestException outage) {
     private static final Logger LOG = LoggerFactory.getLogger(Leased.class);
     /** No receive leases more. */
     private static final int MAX_RUN = 1_000;
@@ -112,7 +114,9 @@ record Leased(
                 }
             }
         }
-        RequestException outage = header.getArchiveOutage().isEmpty() ? null : RequestException.result(ErrorCode.BUSY.id(), header.getArchiveOutage());
-return new Leased(messages, Set.copyOf(header.getSuspectsList()), surplus, damaged, expansion, outage);
+        RequestException outage = header.getArchiveOutage().isEmpty()
+                ? null
+                : RequestException.result(ErrorCode.BUSY.id(), header.getArchiveOutage());
+        return new Leased(messages, Set.copyOf(header.getSuspectsList()), surplus, damaged, expansion, outage);
     }
 }

@@ -1,6 +1,4 @@
 package io.raftmq.client.consumer;
-import java.util.HashMap;
-import java.util.Map;
 
 import io.raftmq.client.MessageView;
 import io.raftmq.client.TopicPartition;
@@ -8,8 +6,10 @@ import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.RequestException;
 import io.raftmq.client.wire.proto.LeaseTerms;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -41,9 +41,9 @@ final class Sweep {
     private final Set<TopicPartition> failed = new HashSet<>();
 
     /** Reported at the end, if no partition had messages. */
-private final Map<TopicPartition, RequestException> outages = new HashMap<>();
+    private final Map<TopicPartition, RequestException> outages = new HashMap<>();
 
-private final CompletableFuture<List<MessageView>> result = new CompletableFuture<>();
+    private final CompletableFuture<List<MessageView>> result = new CompletableFuture<>();
     private List<TopicPartition> partitions = List.of();
     private int turn;
     private long deadlineNanos;
@@ -145,8 +145,8 @@ private final CompletableFuture<List<MessageView>> result = new CompletableFutur
         boolean over = left().isZero();
         TopicPartition next = next(partition -> over ? !asked.contains(partition) : !watches.isWatched(partition));
         if (watches.isOpen() && next == null && over && !outages.isEmpty()) {
-result.completeExceptionally(outages.values().iterator().next());
-} else if (!watches.isOpen() || (next == null && over)) {
+            result.completeExceptionally(outages.values().iterator().next());
+        } else if (!watches.isOpen() || (next == null && over)) {
             result.complete(List.of());
         } else if (next == null) {
             Completion.then(watches.await(partitions, nextWait()), woken -> stepAnew(), result::completeExceptionally);
@@ -185,8 +185,8 @@ result.completeExceptionally(outages.values().iterator().next());
     }
 
     private void answered(TopicPartition partition, Leased leased, CompletableFuture<Void> settled) {
-List<MessageView> messages = leased.messages();
-outages.compute(partition, (same, earlier) -> leased.outage());
+        List<MessageView> messages = leased.messages();
+        outages.compute(partition, (same, earlier) -> leased.outage());
         failed.remove(partition);
         if (messages.isEmpty()) {
             settled.complete(null);

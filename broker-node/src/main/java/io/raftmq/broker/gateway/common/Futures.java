@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 public final class Futures {
     private Futures() {}
 
-/** Whether a read failed because the object store is slow or down. */
-public static boolean isArchiveUnavailable(Throwable thrown) {
-return cause(thrown) instanceof CallFailedException failed && failed.failure().getArchiveUnavailable();
-}
+    /** Whether a read failed because the object store is slow or down. */
+    public static boolean isArchiveUnavailable(Throwable thrown) {
+        return cause(thrown) instanceof CallFailedException failed
+                && failed.failure().getArchiveUnavailable();
+    }
 
     /** The exception itself, without the wrapper that a dependent future adds. */
     public static Throwable cause(Throwable thrown) {

@@ -24,14 +24,13 @@ final class DueFilter {
     private final MessagePlaces places;
     private final ConsumerGroup group;
     private final LeaseBudget budget;
-private final boolean roomForRetired;
+    private final boolean roomForRetired;
     private final List<Run> taken = new ArrayList<>();
     private final List<OffsetRange> unwanted = new ArrayList<>();
     private long messagesLeft;
 
-
     DueFilter(Sifting sifting, MessagePlaces places, ConsumerGroup group, LeaseBudget budget, boolean roomForRetired) {
-this.budget = budget;
+        this.budget = budget;
         this.sifting = sifting;
         this.own = sifting.screen().outstanding();
         this.places = places;
@@ -42,8 +41,8 @@ this.budget = budget;
     /** The parts of these runs that the receiver may have, until they hold {@code maxMessages} or more. */
     List<Run> select(List<Run> due, int maxMessages) {
         messagesLeft = maxMessages;
-taken.clear();
-for (Run run : due) {
+        taken.clear();
+        for (Run run : due) {
             long offset = run.first();
             while (offset < run.end() && !isDone()) {
                 offset = step(run, offset);
@@ -52,9 +51,7 @@ for (Run run : due) {
         return taken;
     }
 
-    
-
-/** How many messages at the start of a range the receiver is known to want. */
+    /** How many messages at the start of a range the receiver is known to want. */
     int countWanted(OffsetRange range) {
         long offset = range.first();
         while (offset < range.end() && (offset >= sifting.checkedFrom() || own.passes(offset))) {
@@ -68,7 +65,8 @@ for (Run run : due) {
     }
 
     private boolean isDone() {
-        return messagesLeft <= 0 || budget.hasTooManyMisses()
+        return messagesLeft <= 0
+                || budget.hasTooManyMisses()
                 || sifting.dismissed() >= MAX_DROPPED
                 || sifting.unchecked().size() >= MAX_UNCHECKED;
     }
@@ -115,9 +113,9 @@ for (Run run : due) {
         }
         long end = Math.min(run.end(), batch.endOffset());
         if (budget.mustLoad(batch, run.attempt() > 0)) {
-return end;
-}
-// The next messages of a lane are often in the same batch, and become due one at a time.
+            return end;
+        }
+        // The next messages of a lane are often in the same batch, and become due one at a time.
         sifting.unchecked()
                 .add(new Sifting.Unchecked(
                         batch, offset, run.lane() == 0 ? end : Math.min(batch.endOffset(), offset + Long.SIZE)));

@@ -1,9 +1,4 @@
 package io.raftmq.broker.partition.decide;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import java.util.TreeSet;
-import java.util.NavigableSet;
 
 import io.raftmq.broker.partition.model.Delivery;
 import io.raftmq.broker.partition.model.QueueEntry;
@@ -17,12 +12,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Which outstanding messages a receive leases again: those whose lease or rest is over, and what follows in their lanes. */
 final class DuePlan {
-
 
     private final MessagePlaces places;
     private final QueueIndex queue;
@@ -36,8 +35,7 @@ final class DuePlan {
     /** By base offset. Interleaved lanes lie in the same few batches, and finding one may take a seek in RocksDB. */
     private final TreeMap<Long, Located> located = new TreeMap<>();
 
-    
-private record Located(QueueEntry batch, BatchTraits traits) {}
+    private record Located(QueueEntry batch, BatchTraits traits) {}
 
     /** @param filter null if the receiver wants every message */
     DuePlan(MessagePlaces places, QueueIndex queue, Delivery delivery, LeaseBudget budget, @Nullable DueFilter filter) {
@@ -49,43 +47,44 @@ private record Located(QueueEntry batch, BatchTraits traits) {}
     }
 
     /**
- * Takes these due runs of {@code group}. Archived ones may stay due for a whole outage, so others get their share.
- *
- * @param allDue supplies those others
- */
-void take(ConsumerGroup group, List<Run> due, Supplier<List<Run>> allDue) {
-int before = budget.messagesLeft();
-pass(group, filter == null ? due : filter.select(due, before));
-if (budget.clearMisses() && !budget.isSpent()) {
-long share = Math.min(before, due.stream().mapToLong(Run::count).sum());
-takeNewest(group, allDue.get(), (int) (before - share));
-}
-joinLanes();
-}
+     * Takes these due runs of {@code group}. Archived ones may stay due for a whole outage, so others get their share.
+     *
+     * @param allDue supplies those others
+     */
+    void take(ConsumerGroup group, List<Run> due, Supplier<List<Run>> allDue) {
+        int before = budget.messagesLeft();
+        pass(group, filter == null ? due : filter.select(due, before));
+        if (budget.clearMisses() && !budget.isSpent()) {
+            long share = Math.min(before, due.stream().mapToLong(Run::count).sum());
+            takeNewest(group, allDue.get(), (int) (before - share));
+        }
+        joinLanes();
+    }
 
-/** The newest messages are the most likely to be local. Leaves {@code reserved} messages of the budget. */
-private void takeNewest(ConsumerGroup group, List<Run> due, int reserved) {
-NavigableSet<Long> planned = new TreeSet<>();
-Stream.of(again, lanesAgain, expired, gone, unwanted())
-.flatMap(List::stream)
-.forEach(range -> LongStream.range(range.first(), range.end()).forEach(planned::add));
-List<Run> newestFirst = new ArrayList<>(due);
-newestFirst.sort(Comparator.comparingLong(Run::first).reversed());
-for (Run run : newestFirst) {
-int left = budget.messagesLeft() - reserved;
-if (left <= 0 || budget.isSpent() || budget.hasTooManyMisses()) {
-return;
-}
-if (planned.subSet(run.first(), run.end()).isEmpty()) {
-List<Run> end = List.of(run.lane() == 0 ? run.part(Math.max(run.first(), run.end() - left), run.end()) : run);
-pass(group, filter == null ? end : filter.select(end, left));
-}
-}
-}
+    /** The newest messages are the most likely to be local. Leaves {@code reserved} messages of the budget. */
+    private void takeNewest(ConsumerGroup group, List<Run> due, int reserved) {
+        NavigableSet<Long> planned = new TreeSet<>();
+        Stream.of(again, lanesAgain, expired, gone, unwanted())
+                .flatMap(List::stream)
+                .forEach(range -> LongStream.range(range.first(), range.end()).forEach(planned::add));
+        List<Run> newestFirst = new ArrayList<>(due);
+        newestFirst.sort(Comparator.comparingLong(Run::first).reversed());
+        for (Run run : newestFirst) {
+            int left = budget.messagesLeft() - reserved;
+            if (left <= 0 || budget.isSpent() || budget.hasTooManyMisses()) {
+                return;
+            }
+            if (planned.subSet(run.first(), run.end()).isEmpty()) {
+                List<Run> end =
+                        List.of(run.lane() == 0 ? run.part(Math.max(run.first(), run.end() - left), run.end()) : run);
+                pass(group, filter == null ? end : filter.select(end, left));
+            }
+        }
+    }
 
-/** Lanes go on when the bytes are spent, or each would read the same batches again. */
-private void pass(ConsumerGroup group, List<Run> due) {
-for (Run run : due) {
+    /** Lanes go on when the bytes are spent, or each would read the same batches again. */
+    private void pass(ConsumerGroup group, List<Run> due) {
+        for (Run run : due) {
             if (run.lane() == 0) {
                 if (!budget.isSpent()) {
                     take(group, run, run.first(), run.end());
@@ -93,7 +92,10 @@ for (Run run : due) {
             } else if (budget.mayTake(run.first()) && group.lanes().head(run.lane()) == run.first()) {
                 takeLane(group, run);
             }
-            if (budget.messagesLeft() == 0 || budget.hasTooManyMisses()) { break; } }
+            if (budget.messagesLeft() == 0 || budget.hasTooManyMisses()) {
+                break;
+            }
+        }
     }
 
     /** Interleaved lanes together are a few ranges, which makes the record short. */
@@ -131,7 +133,7 @@ for (Run run : due) {
 
     /** Takes messages in [from, to); answers how many, those that expired not counted. */
     private int take(ConsumerGroup group, Run due, long from, long to) {
-List<OffsetRange> into = due.lane() == 0 ? again : lanesAgain;
+        List<OffsetRange> into = due.lane() == 0 ? again : lanesAgain;
         int taken = 0;
         long offset = from;
         while (offset < to && budget.mayTake(offset)) {
@@ -153,9 +155,10 @@ List<OffsetRange> into = due.lane() == 0 ? again : lanesAgain;
             }
             if (over) {
                 add(expired, offset, (int) (alike - offset));
-                offset = alike; } else if (budget.mustLoad(batch, due.attempt() > 0)) {
-return taken;
-} else {
+                offset = alike;
+            } else if (budget.mustLoad(batch, due.attempt() > 0)) {
+                return taken;
+            } else {
                 int count = budget.take(batch, offset, alike);
                 if (count == 0) {
                     return taken;

@@ -59,8 +59,8 @@ final class FreshPlan {
     private int leased;
     private int parked;
 
-/** One cursor waits for an archived batch. The others stop too, or a lower priority would overtake it. */
-private boolean awaitsLoad;
+    /** One cursor waits for an archived batch. The others stop too, or a lower priority would overtake it. */
+    private boolean awaitsLoad;
 
     /** @param from what the group consumes, {@code queue} mostly */
     FreshPlan(
@@ -297,10 +297,10 @@ private boolean awaitsLoad;
 
     private void lease(SegmentList way, QueueEntry batch, long offset, int most, long lane) {
         if (budget.mustLoad(batch, false)) {
-awaitsLoad = true;
-return;
-}
-int count = budget.take(batch, offset, offset + most);
+            awaitsLoad = true;
+            return;
+        }
+        int count = budget.take(batch, offset, offset + most);
         add(way, count, Fate.LEASED, lane);
         leased += count;
     }

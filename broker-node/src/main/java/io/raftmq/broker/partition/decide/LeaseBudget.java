@@ -12,19 +12,19 @@ import java.util.TreeMap;
  * messages are leased; the first batch is taken whatever its size.
  */
 final class LeaseBudget {
-/** Bounds the index lookups that one pass over due messages spends on archived batches. */
-private static final int MAX_MISSES = 16;
+    /** Bounds the index lookups that one pass over due messages spends on archived batches. */
+    private static final int MAX_MISSES = 16;
 
     private final TreeMap<Long, QueueEntry> batches = new TreeMap<>();
     private final SentOnce sentOnce = new SentOnce();
     private final ReadableBatches readable;
-private int messagesLeft;
+    private int messagesLeft;
     private long bytesLeft;
     private boolean full;
-private int misses;
+    private int misses;
 
     LeaseBudget(int maxMessages, int maxBytes, ReadableBatches readable) {
-this.readable = readable;
+        this.readable = readable;
         messagesLeft = maxMessages;
         bytesLeft = maxBytes;
     }
@@ -52,28 +52,31 @@ this.readable = readable;
     }
 
     /** Whether the batch would fit, but must first be loaded from the archive. */
-boolean mustLoad(QueueEntry batch, boolean retry) {
-boolean missed = readable != ReadableBatches.ALL && !batches.containsKey(batch.baseOffset()) && fits(batch) && !readable.contains(batch, retry);
-misses += missed ? 1 : 0;
-return missed;
-}
+    boolean mustLoad(QueueEntry batch, boolean retry) {
+        boolean missed = readable != ReadableBatches.ALL
+                && !batches.containsKey(batch.baseOffset())
+                && fits(batch)
+                && !readable.contains(batch, retry);
+        misses += missed ? 1 : 0;
+        return missed;
+    }
 
-boolean hasTooManyMisses() {
-return misses >= MAX_MISSES;
-}
+    boolean hasTooManyMisses() {
+        return misses >= MAX_MISSES;
+    }
 
-/** Returns whether {@link #mustLoad} has found any batch. */
-boolean clearMisses() {
-boolean any = misses > 0;
-misses = 0;
-return any;
-}
+    /** Returns whether {@link #mustLoad} has found any batch. */
+    boolean clearMisses() {
+        boolean any = misses > 0;
+        misses = 0;
+        return any;
+    }
 
-private boolean fits(QueueEntry batch) {
-return batches.isEmpty() || sentOnce.bytesOf(batch) <= bytesLeft;
-}
+    private boolean fits(QueueEntry batch) {
+        return batches.isEmpty() || sentOnce.bytesOf(batch) <= bytesLeft;
+    }
 
-/** Takes messages of {@code batch} in [from, to), from the first on; answers how many. */
+    /** Takes messages of {@code batch} in [from, to), from the first on; answers how many. */
     int take(QueueEntry batch, long from, long to) {
         if (!mayTake(from)) {
             return 0;

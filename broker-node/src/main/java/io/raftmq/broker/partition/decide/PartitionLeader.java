@@ -298,11 +298,18 @@ public final class PartitionLeader {
     /** Leases nothing unless {@code memory} accepts the stored size of the batches. */
     public Decision<Received> decideReceive(
             ReceiveRequest request, @Nullable Sifting sifting, LongPredicate memory, long nowMs) {
-        return decideReceive(request, sifting, memory, ReadableBatches.ALL, nowMs); }
+        return decideReceive(request, sifting, memory, ReadableBatches.ALL, nowMs);
+    }
 
-/** Leases only messages of readable batches. */
-public Decision<Received> decideReceive(ReceiveRequest request, @Nullable Sifting sifting, LongPredicate memory, ReadableBatches readable, long nowMs) {
-return receive.decide(request, sifting, memory, readable, nowMs); }
+    /** Leases only messages of readable batches. */
+    public Decision<Received> decideReceive(
+            ReceiveRequest request,
+            @Nullable Sifting sifting,
+            LongPredicate memory,
+            ReadableBatches readable,
+            long nowMs) {
+        return receive.decide(request, sifting, memory, readable, nowMs);
+    }
 
     /**
      * Prepares a handover of leadership: until {@code restMs} from now no message is leased, so that none was given out under a

@@ -83,7 +83,12 @@ final class ReceiveDecider {
     }
 
     /** @param sifting what is known of the group's filter; null if it has none */
-    Decision<Received> decide(ReceiveRequest request, @Nullable Sifting sifting, LongPredicate memory, ReadableBatches readable, long nowMs) {
+    Decision<Received> decide(
+            ReceiveRequest request,
+            @Nullable Sifting sifting,
+            LongPredicate memory,
+            ReadableBatches readable,
+            long nowMs) {
         Decision.Refused<Received> refused = refusal(request);
         if (refused != null) {
             return refused;
@@ -151,7 +156,9 @@ final class ReceiveDecider {
     private Decision<Received> lease(
             ReceiveRequest request,
             @Nullable Sifting sifting,
-            LongPredicate memory, ReadableBatches readable, ConsumerGroup group,
+            LongPredicate memory,
+            ReadableBatches readable,
+            ConsumerGroup group,
             GroupQueue from,
             @Nullable ProposedEntry waitFor,
             long time) {
@@ -172,7 +179,10 @@ final class ReceiveDecider {
             boolean newToo = !request.getWatch()
                     && group.cursor() < from.end()
                     && (room(group).messages() > 0 || spills.tails().canMakeRoom(group, delivery));
-            due.take(group, due(group, sifting, newToo, budget.messagesLeft(), time), () -> spills.due(group, time, Integer.MAX_VALUE));
+            due.take(
+                    group,
+                    due(group, sifting, newToo, budget.messagesLeft(), time),
+                    () -> spills.due(group, time, Integer.MAX_VALUE));
         }
         if (!due.unwanted().isEmpty()) {
             waitFor = pipeline.append(

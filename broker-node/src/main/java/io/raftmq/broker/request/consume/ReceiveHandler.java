@@ -2,7 +2,6 @@ package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.GroupStart;
-import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.decide.StartProbe;
 import io.raftmq.broker.replica.runtime.LeaderContext;
@@ -60,20 +59,13 @@ final class ReceiveHandler implements ApiHandler<ReceiveRequest> {
                 return;
             }
             long now = monotonicNanos.getAsLong();
-            
+
             partition.submit(call, leader -> {
                 if (!leader.isRidOfDeleted(call, request.getGroup(), partitions.image())) {
                     return;
                 }
                 ReceivePoll poll = new ReceivePoll(
-                        call,
-                        partition,
-                        counters,
-                        withStart(request, leader),
-                        filter,
-                        filters,
-                        now, flow,
-                        cancelled);
+                        call, partition, counters, withStart(request, leader), filter, filters, now, flow, cancelled);
                 leader.attemptOrPark(poll);
             });
         }

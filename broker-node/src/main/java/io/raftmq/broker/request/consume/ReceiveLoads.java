@@ -18,9 +18,9 @@ final class ReceiveLoads implements ReadableBatches {
     static final int GRACE_MS = 1_000;
 
     /** A load that takes this long is reported like one that has failed. */
-private static final int OUTAGE_MS = 5_000;
+    private static final int OUTAGE_MS = 5_000;
 
-/** Scattered retries would evict each other's ranges before they are leased. */
+    /** Scattered retries would evict each other's ranges before they are leased. */
     private static final int MAX_RETRY_LOADS = 2;
 
     private final ArchiveReads archive;
@@ -37,7 +37,7 @@ private static final int OUTAGE_MS = 5_000;
     @Override
     public boolean contains(QueueEntry batch, boolean retry) {
         if (retry && retryLoads >= MAX_RETRY_LOADS) {
-            return archive.isAtHand(batch);
+            return archive.isLoaded(batch);
         }
         if (archive.isReadable(batch)) {
             return true;
@@ -50,8 +50,8 @@ private static final int OUTAGE_MS = 5_000;
             retryLoads++;
         } else {
             long stalledMs = failure == null ? archive.stalledMs(batch) : OUTAGE_MS;
-recent |= stalledMs < GRACE_MS;
-if (stalledMs >= OUTAGE_MS) {
+            recent |= stalledMs < GRACE_MS;
+            if (stalledMs >= OUTAGE_MS) {
                 outage = Objects.requireNonNullElseGet(failure, archive::unavailable);
             }
         }
@@ -70,7 +70,8 @@ if (stalledMs >= OUTAGE_MS) {
         return missing;
     }
 
-    boolean isWithinGrace() { return recent;
+    boolean isWithinGrace() {
+        return recent;
     }
 
     /** Names a missing or corrupt object. */

@@ -1,6 +1,4 @@
 package io.raftmq.broker.request.consume;
-import io.raftmq.broker.partition.decide.ReadableBatches;
-import io.raftmq.broker.request.common.Waits;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
@@ -9,6 +7,7 @@ import io.raftmq.broker.filter.Selection;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.ReadableBatches;
 import io.raftmq.broker.partition.decide.Sifting;
 import io.raftmq.broker.partition.decide.StartProbe;
 import io.raftmq.broker.partition.model.DeadLetterNames;
@@ -24,6 +23,7 @@ import io.raftmq.broker.request.common.BatchRefs;
 import io.raftmq.broker.request.common.DeadLetterInfos;
 import io.raftmq.broker.request.common.FlowControl;
 import io.raftmq.broker.request.common.GroupFilters;
+import io.raftmq.broker.request.common.Waits;
 import io.raftmq.broker.request.quota.Allowance;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AckRequest;
@@ -46,14 +46,14 @@ final class ReceivePoll implements Poll {
 
     private static final int FILTER_LOOKAHEAD_BATCHES = 256;
 
-private final Call call;
+    private final Call call;
     private final PartitionRuntime partition;
     private final BrokerCounters counters;
     private final ReceiveRequest request;
 
     private final GroupFilters filters;
     private final long arrivedNanos;
-private final long deadlineNanos;
+    private final long deadlineNanos;
     /** Receives with one version have the same filter. */
     private final String fate;
 
@@ -65,9 +65,9 @@ private final long deadlineNanos;
     private boolean throttled;
 
     /** It outstays a short deadline for a load from the archive. */
-private boolean loading;
+    private boolean loading;
 
-private boolean lacksMemory;
+    private boolean lacksMemory;
 
     private long retryAtMs = Long.MAX_VALUE;
 
@@ -78,7 +78,8 @@ private boolean lacksMemory;
             ReceiveRequest request,
             GroupFilters.Resolved resolved,
             GroupFilters filters,
-            long arrivedNanos, FlowControl flow,
+            long arrivedNanos,
+            FlowControl flow,
             CancelledReceives cancelled) {
         this.cancelled = cancelled;
         this.flow = flow;
@@ -90,7 +91,9 @@ private boolean lacksMemory;
         this.resolved = resolved;
         this.filters = filters;
         this.arrivedNanos = arrivedNanos;
-this.deadlineNanos = sifts() ? Waits.sifting(arrivedNanos, request.getMaxWaitMs()) : Waits.deadlineNanos(arrivedNanos, request.getMaxWaitMs());
+        this.deadlineNanos = sifts()
+                ? Waits.sifting(arrivedNanos, request.getMaxWaitMs())
+                : Waits.deadlineNanos(arrivedNanos, request.getMaxWaitMs());
     }
 
     @Override
@@ -124,7 +127,7 @@ this.deadlineNanos = sifts() ? Waits.sifting(arrivedNanos, request.getMaxWaitMs(
             return Attempt.ANSWERED;
         }
         resolved = current;
-boolean last = expired || (request.getMaxWaitMs() <= 0 && !sifts());
+        boolean last = expired || (request.getMaxWaitMs() <= 0 && !sifts());
         if (isPaused()) {
             return whilePaused(leader, last);
         }
@@ -150,18 +153,21 @@ boolean last = expired || (request.getMaxWaitMs() <= 0 && !sifts());
             return Attempt.ANSWERED;
         }
         Sifting sifting = known != null ? known.sifting(last) : sifts() ? Sifting.nothingKnown() : null;
-        ReceiveLoads loads = leader.archiveReads().isActive() && !StartProbe.is(request) ? new ReceiveLoads(leader.archiveReads()) : null;
-Decision<Received> decision = decide(leader, within(allowed), sifting, loads == null ? ReadableBatches.ALL : loads);
+        ReceiveLoads loads = leader.archiveReads().isActive() && !StartProbe.is(request)
+                ? new ReceiveLoads(leader.archiveReads())
+                : null;
+        Decision<Received> decision =
+                decide(leader, within(allowed), sifting, loads == null ? ReadableBatches.ALL : loads);
         if (lacksMemory) {
             return Attempt.ANSWERED;
         }
         if (known != null && sifting != null) {
             known.read(sifting, leader, partition);
-if (loads != null && isInVain(decision)) {
-loads.addNextFiltered(unfiltered(leader, sifting), selection().own());
-}
-}
-ReceiveLoads missing = loads != null && loads.isMissingAny() && isInVain(decision) ? loads : null;
+            if (loads != null && isInVain(decision)) {
+                loads.addNextFiltered(unfiltered(leader, sifting), selection().own());
+            }
+        }
+        ReceiveLoads missing = loads != null && loads.isMissingAny() && isInVain(decision) ? loads : null;
         if (decision instanceof Decision.Refused<Received> refused) {
             boolean brief = refused.code() == ErrorCode.BUSY || refused.code() == ErrorCode.NOT_READY;
             if (brief && !last && request.getMaxWaitMs() > 0) {
@@ -177,23 +183,27 @@ ReceiveLoads missing = loads != null && loads.isMissingAny() && isInVain(decisio
         }
 
         if (decision instanceof Decision.Await<Received> await) {
-            Runnable release = loads == null ? () -> {} : leader.archiveReads().hold(await.answer().batches());
-await.entry().whenSettled(outcome -> {
-try {
-settled(leader, outcome, await.answer(), missing, missing == null ? last : expired);
-} finally {
-release.run();
-}
-});
+            Runnable release = loads == null
+                    ? () -> {}
+                    : leader.archiveReads().hold(await.answer().batches());
+            await.entry().whenSettled(outcome -> {
+                try {
+                    settled(leader, outcome, await.answer(), missing, missing == null ? last : expired);
+                } finally {
+                    release.run();
+                }
+            });
             return Attempt.ANSWERED;
         }
         Received received = ((Decision.Done<Received>) decision).answer();
         counters.expired(received.expired());
         if (missing != null) {
-boolean filtering = known != null && !known.isAtEnd(leader) && missing.outage() == null;
-return awaitLoads(leader, missing, request.getMaxWaitMs() > 0 || filtering, expired); }
-loading = false;
-if (received.isInVain() && !last) { if (known != null && request.getMaxWaitMs() <= 0 && known.isAtEnd(leader)) {
+            boolean filtering = known != null && !known.isAtEnd(leader) && missing.outage() == null;
+            return awaitLoads(leader, missing, request.getMaxWaitMs() > 0 || filtering, expired);
+        }
+        loading = false;
+        if (received.isInVain() && !last) {
+            if (known != null && request.getMaxWaitMs() <= 0 && known.isAtEnd(leader)) {
                 return attempt(leader, true);
             }
             retryAtMs = sifting != null && sifting.hasLeftDue()
@@ -206,36 +216,43 @@ if (received.isInVain() && !last) { if (known != null && request.getMaxWaitMs() 
     }
 
     private static boolean isInVain(Decision<Received> decision) {
-return decision instanceof Decision.Done<Received> done ? done.answer().isInVain() : decision instanceof Decision.Await<Received> await && await.answer().isInVain();
-}
+        return decision instanceof Decision.Done<Received> done
+                ? done.answer().isInVain()
+                : decision instanceof Decision.Await<Received> await
+                        && await.answer().isInVain();
+    }
 
-private static List<QueueEntry> unfiltered(LeaderContext leader, Sifting sifting) {
-long from = sifting.screen().end();
-return from < leader.machine().endOffset() ? leader.machine().messages().scan(from, Waits.MAX_BYTES, FILTER_LOOKAHEAD_BATCHES) : List.of();
-}
+    private static List<QueueEntry> unfiltered(LeaderContext leader, Sifting sifting) {
+        long from = sifting.screen().end();
+        return from < leader.machine().endOffset()
+                ? leader.machine().messages().scan(from, Waits.MAX_BYTES, FILTER_LOOKAHEAD_BATCHES)
+                : List.of();
+    }
 
-/** A long poll stays parked even if a load has failed, since it may still get local messages. */
-private Attempt awaitLoads(LeaderContext leader, ReceiveLoads missing, boolean waits, boolean expired) {
-loading = missing.isWithinGrace() && request.getMaxWaitMs() < ReceiveLoads.GRACE_MS;
-if (expired || !(waits || loading)) {
-answerUnloaded(missing);
-return Attempt.ANSWERED;
-}
-retryAtMs = leader.nowMs() + LOOK_AGAIN_MS;
-return Attempt.WAITING;
-}
+    /** A long poll stays parked even if a load has failed, since it may still get local messages. */
+    private Attempt awaitLoads(LeaderContext leader, ReceiveLoads missing, boolean waits, boolean expired) {
+        loading = missing.isWithinGrace() && request.getMaxWaitMs() < ReceiveLoads.GRACE_MS;
+        if (expired || !(waits || loading)) {
+            answerUnloaded(missing);
+            return Attempt.ANSWERED;
+        }
+        retryAtMs = leader.nowMs() + LOOK_AGAIN_MS;
+        return Attempt.WAITING;
+    }
 
-private void answerUnloaded(ReceiveLoads missing) {
-Failure damage = missing.damage();
-if (damage != null) {
-call.fail(damage);
-return;
-}
-Failure outage = missing.outage();
-call.answer(ReceiveResponse.newBuilder().setArchiveOutage(outage == null ? "" : outage.getMessage()).build());
-}
+    private void answerUnloaded(ReceiveLoads missing) {
+        Failure damage = missing.damage();
+        if (damage != null) {
+            call.fail(damage);
+            return;
+        }
+        Failure outage = missing.outage();
+        call.answer(ReceiveResponse.newBuilder()
+                .setArchiveOutage(outage == null ? "" : outage.getMessage())
+                .build());
+    }
 
-/** A topic's permission does not cover the dead letters in it. */
+    /** A topic's permission does not cover the dead letters in it. */
     private boolean isPaused() {
         return !StartProbe.is(request)
                 && flow.isPaused(
@@ -286,11 +303,14 @@ call.answer(ReceiveResponse.newBuilder().setArchiveOutage(outage == null ? "" : 
                         .build();
     }
 
-    private Decision<Received> decide(LeaderContext leader, ReceiveRequest allowed, @Nullable Sifting sifting, ReadableBatches readable) { if (sifting == null) {
+    private Decision<Received> decide(
+            LeaderContext leader, ReceiveRequest allowed, @Nullable Sifting sifting, ReadableBatches readable) {
+        if (sifting == null) {
             return leader.leader().decideReceive(allowed, null, this::reserve, readable, leader.nowMs());
         }
 
-        Decision<Received> decision = leader.leader().decideReceive(allowed, sifting, this::reserve, readable, leader.nowMs());
+        Decision<Received> decision =
+                leader.leader().decideReceive(allowed, sifting, this::reserve, readable, leader.nowMs());
         Screen screen = sifting.screen(); // begins where the cursor was
         long to = Math.min(screen.end(), leader.leader().siftFrom(request.getGroup()));
         leader.filtered().add(request.getGroup(), screen.first(), to, from -> sifting.countWanted(from, to));
@@ -298,14 +318,18 @@ call.answer(ReceiveResponse.newBuilder().setArchiveOutage(outage == null ? "" : 
         return decision;
     }
 
-    private void settled(LeaderContext leader, Outcome outcome, Received received, @Nullable ReceiveLoads missing, boolean last) {
+    private void settled(
+            LeaderContext leader, Outcome outcome, Received received, @Nullable ReceiveLoads missing, boolean last) {
         if (outcome == Outcome.APPLIED) {
             counters.expired(received.expired());
         }
         if (outcome != Outcome.APPLIED) {
             leader.failUnsettled(call, outcome);
         } else if (received.isInVain() && !last) {
-            leader.attemptOrPark(this); } else if (missing != null) { answerUnloaded(missing); } else {
+            leader.attemptOrPark(this);
+        } else if (missing != null) {
+            answerUnloaded(missing);
+        } else {
             answer(leader, received);
         }
     }

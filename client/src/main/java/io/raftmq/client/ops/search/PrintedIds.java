@@ -69,14 +69,15 @@ final class PrintedIds {
         }
         OffsetId generated = MessageIds.place(id, uid);
         if (generated != null) {
-return new Place(new MessageId(uid, generated.partition(), MessageIds.offset(id)), null, true);
-}
-OffsetId bits = OffsetId.isWellFormed(id) ? OffsetId.parse(id) : null;
+            return new Place(new MessageId(uid, generated.partition(), MessageIds.offset(id)), null, true);
+        }
+        OffsetId bits = OffsetId.isWellFormed(id) ? OffsetId.parse(id) : null;
         if (bits == null || !bits.mayBeOf(uid)) {
             return null;
         }
         return new Place(
                 new MessageId(uid, bits.partition(), bits.positionBits(), bits.held()),
-                bits.held() ? null : bits, false);
+                bits.held() ? null : bits,
+                false);
     }
 }

@@ -186,11 +186,12 @@ public final class SearchRun {
         if (lowBits != null) {
             long newest = lowBits.position(partition.offset(StartFrom.latest()));
             long older = lowBits.position(newest);
-if (older >= 0 && older >= partition.offset(StartFrom.earliest())) {
-warn("the offset id is ambiguous: it fits offsets " + older + " and " + newest + " of partition " + id.partition() + "; search by key or unique id");
-return null;
-}
-id = new MessageId(id.topicUid(), id.partition(), Math.max(id.offset(), newest));
+            if (older >= 0 && older >= partition.offset(StartFrom.earliest())) {
+                warn("the offset id is ambiguous: it fits offsets " + older + " and " + newest + " of partition "
+                        + id.partition() + "; search by key or unique id");
+                return null;
+            }
+            id = new MessageId(id.topicUid(), id.partition(), Math.max(id.offset(), newest));
         }
         // A trace also finds a message past retention that a group still keeps.
         MessageTrace trace =

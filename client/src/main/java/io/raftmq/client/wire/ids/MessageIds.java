@@ -21,13 +21,13 @@ public final class MessageIds {
         if (id.length() != 32 || !id.startsWith(prefix(topicUid)) || !id.chars().allMatch(HexFormat::isHexDigit)) {
             return null;
         }
-        return OffsetId.of(
-                topicUid, HexFormat.fromHexDigits(id, 16, 20), offset(id), false); }
+        return OffsetId.of(topicUid, HexFormat.fromHexDigits(id, 16, 20), offset(id), false);
+    }
 
-/** The whole offset in an id that has a {@link #place}. */
-public static long offset(String id) {
-return HexFormat.fromHexDigitsToLong(id, 20, 32);
-}
+    /** The whole offset in an id that has a {@link #place}. */
+    public static long offset(String id) {
+        return HexFormat.fromHexDigitsToLong(id, 20, 32);
+    }
 
     /** What all such ids of a topic begin with. */
     public static String prefix(long topicUid) {

@@ -1,8 +1,8 @@
 package io.raftmq.client.wire.ids;
-import java.util.stream.LongStream;
-import java.util.List;
 
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,11 +90,13 @@ public record OffsetId(boolean held, int topicBits, int partition, long position
     }
 
     /** The positions in [start, end) that have these low bits, highest first. A long history can have several. */
-public List<Long> positions(long start, long end) {
-return LongStream.iterate(position(end), position -> position >= start, this::position).boxed().toList();
-}
+    public List<Long> positions(long start, long end) {
+        return LongStream.iterate(position(end), position -> position >= start, this::position)
+                .boxed()
+                .toList();
+    }
 
-/** The offset message id: the broker's address and port, then the packed value, in hexadecimal. */
+    /** The offset message id: the broker's address and port, then the packed value, in hexadecimal. */
     public static String messageId(byte[] address, int port, long number) {
         return HEX.formatHex(address) + HEX.toHexDigits(port) + HEX.toHexDigits(number);
     }

@@ -1,7 +1,4 @@
 package io.raftmq.broker.gateway.common.lease;
-import io.raftmq.client.wire.proto.ReceiveResponse;
-import java.util.stream.Collectors;
-import java.util.Optional;
 
 import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.api.Request;
@@ -10,6 +7,7 @@ import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ReceiveRequest;
+import io.raftmq.client.wire.proto.ReceiveResponse;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
@@ -19,10 +17,12 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,9 +46,9 @@ final class Feed {
     private final Map<Source, Long> watched = new HashMap<>();
 
     /** Why a partition last said that it cannot load its next messages. */
-private final Map<Source, String> outages = new HashMap<>();
+    private final Map<Source, String> outages = new HashMap<>();
 
-private final Set<Source> paused = new HashSet<>();
+    private final Set<Source> paused = new HashSet<>();
     private final Set<Receive> waiting = new LinkedHashSet<>();
     private List<Part> parts = List.of();
     private long metadataIndex = -1;
@@ -221,7 +221,9 @@ private final Set<Source> paused = new HashSet<>();
             var ignored = client.poll(Request.of(ApiKey.RECEIVE, watch).retryingFor(Duration.ZERO), () -> true)
                     .whenComplete((response, thrown) -> {
                         watched.remove(source);
-                        if (thrown == null) { answered(source, response.header()); wakeOne();
+                        if (thrown == null) {
+                            answered(source, response.header());
+                            wakeOne();
                         } else {
                             // The next receive from the partition reports what is wrong.
                             backOff(source);
@@ -231,23 +233,23 @@ private final Set<Source> paused = new HashSet<>();
     }
 
     void answered(Source source, ReceiveResponse response) {
-if (response.getArchiveOutage().isEmpty()) {
-outages.remove(source);
-} else {
-outages.put(source, response.getArchiveOutage());
-}
-}
+        if (response.getArchiveOutage().isEmpty()) {
+            outages.remove(source);
+        } else {
+            outages.put(source, response.getArchiveOutage());
+        }
+    }
 
-/** Why messages of some partition are stuck in the archive; empty if none are. */
-Optional<String> archiveOutage() {
-if (outages.isEmpty()) {
-return Optional.empty();
-}
-outages.keySet().retainAll(parts().stream().map(Part::source).collect(Collectors.toSet()));
-return outages.values().stream().findFirst();
-}
+    /** Why messages of some partition are stuck in the archive; empty if none are. */
+    Optional<String> archiveOutage() {
+        if (outages.isEmpty()) {
+            return Optional.empty();
+        }
+        outages.keySet().retainAll(parts().stream().map(Part::source).collect(Collectors.toSet()));
+        return outages.values().stream().findFirst();
+    }
 
-/** Leaves a partition that failed alone for a moment. */
+    /** Leaves a partition that failed alone for a moment. */
     void backOff(Source source) {
         if (paused.add(source)) {
             var unused = client.later(RETRY_MS, () -> {

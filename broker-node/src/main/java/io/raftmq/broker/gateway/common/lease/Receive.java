@@ -1,7 +1,7 @@
 package io.raftmq.broker.gateway.common.lease;
-import io.raftmq.broker.api.Failures;
 
 import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.api.Response;
@@ -74,24 +74,24 @@ public final class Receive {
     }
 
     /**
- * Fails with STALE_SUBSCRIPTION if its filter is replaced while it waits, and as {@link Futures#isArchiveUnavailable} if its only
- * messages could not be loaded in time.
- */
+     * Fails with STALE_SUBSCRIPTION if its filter is replaced while it waits, and as {@link Futures#isArchiveUnavailable} if its only
+     * messages could not be loaded in time.
+     */
     public CompletableFuture<Optional<Leased>> result() {
         return result;
     }
 
     /** As {@link #result}, but empty while the archive is unavailable: after an error RocketMQ's consumers pause all partitions. */
-public CompletableFuture<Optional<Leased>> resultOrEmpty() {
-return result.exceptionally(thrown -> {
-if (Futures.isArchiveUnavailable(thrown)) {
-return Optional.empty();
-}
-throw Futures.rethrow(thrown);
-});
-}
+    public CompletableFuture<Optional<Leased>> resultOrEmpty() {
+        return result.exceptionally(thrown -> {
+            if (Futures.isArchiveUnavailable(thrown)) {
+                return Optional.empty();
+            }
+            throw Futures.rethrow(thrown);
+        });
+    }
 
-/** Ends it without messages, unless it has ended. What is still leased for it is handed back. */
+    /** Ends it without messages, unless it has ended. What is still leased for it is handed back. */
     public void cancel() {
         end(Optional.empty());
     }
@@ -164,7 +164,8 @@ throw Futures.rethrow(thrown);
         } else if (leftMs > 0) {
             park(leftMs);
         } else {
-            if (failures.isEmpty()) { feed.archiveOutage().ifPresentOrElse(this::failForArchive, this::cancel);
+            if (failures.isEmpty()) {
+                feed.archiveOutage().ifPresentOrElse(this::failForArchive, this::cancel);
             } else if (leftMs + demand.graceMs() > 0
                     && failures.values().stream().anyMatch(Receive::isBrief)) {
                 park(leftMs + demand.graceMs());
@@ -175,10 +176,10 @@ throw Futures.rethrow(thrown);
     }
 
     private void failForArchive(String why) {
-fail(new CallFailedException(Failures.archiveUnavailable(why, (int) MAX_PARK_MS)));
-}
+        fail(new CallFailedException(Failures.archiveUnavailable(why, (int) MAX_PARK_MS)));
+    }
 
-private void park(long ms) {
+    private void park(long ms) {
         feed.park(this);
         alarm = client.later(Math.min(ms, MAX_PARK_MS), this::wake);
     }
@@ -239,7 +240,7 @@ private void park(long ms) {
                     "a receive quota is used up; retry later, or raise it with raftmq quota set");
         }
         failures.remove(source);
-feed.answered(source, response.header());
+        feed.answered(source, response.header());
         int count = 0;
         for (Lease lease : response.header().getLeasesList()) {
             count += lease.getCount();

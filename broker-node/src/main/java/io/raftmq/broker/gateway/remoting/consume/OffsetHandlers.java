@@ -7,7 +7,6 @@ import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.meta.model.Topic;
@@ -83,8 +82,11 @@ final class OffsetHandlers {
     }
 
     private static CompletableFuture<Long> earliestTime(Exchange exchange, Topic topic) {
-        return list(exchange, topic, ListOffsetsRequest.newBuilder().setLatest(true).setWithTimes(true))
-.thenApply(bounds -> bounds.getFirstStoreTimeMs() > 0 ? bounds.getFirstStoreTimeMs() : NO_TIME);
+        return list(
+                        exchange,
+                        topic,
+                        ListOffsetsRequest.newBuilder().setLatest(true).setWithTimes(true))
+                .thenApply(bounds -> bounds.getFirstStoreTimeMs() > 0 ? bounds.getFirstStoreTimeMs() : NO_TIME);
     }
 
     private static CompletableFuture<ListOffsetsResponse> bounds(Exchange exchange, Topic topic) {

@@ -66,7 +66,8 @@ final class PopHandler implements CommandHandler {
                     .as(Refusal.Kind.GROUP_MODE);
         }
         Receive receive = member.consumer(pop.fromFirst()).receive(pop.demand(), () -> true, exchange.memory());
-        return receive.resultOrEmpty() .thenCompose(leased -> leased.isEmpty()
+        return receive.resultOrEmpty()
+                .thenCompose(leased -> leased.isEmpty()
                         ? CompletableFuture.completedFuture(pop.empty())
                         : askSettings(exchange, pop, member, leased.get())
                                 .thenCompose(asked -> deliver(exchange, pop, member, leased.get())))

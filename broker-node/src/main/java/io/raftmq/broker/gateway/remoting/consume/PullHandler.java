@@ -258,9 +258,9 @@ final class PullHandler implements CommandHandler {
             throw Futures.rethrow(thrown);
         }
         if (Futures.isArchiveUnavailable(failed)) {
-return pull.exchange().after(pauseMs(failed)).thenCompose(due -> positions.stay(pull, topic));
-}
-return switch (failed.code()) {
+            return pull.exchange().after(pauseMs(failed)).thenCompose(due -> positions.stay(pull, topic));
+        }
+        return switch (failed.code()) {
             case OFFSET_OUT_OF_RANGE, POSITION_RESET -> positions.move(pull, topic, false);
             case NOT_LEADER, NOT_READY, TIMED_OUT -> {
                 Command redirect = positions.redirect(pull);
@@ -272,15 +272,13 @@ return switch (failed.code()) {
     }
 
     private static int pauseMs(CallFailedException failed) {
-return Math.max(20, Math.min(1_000, failed.failure().getRetryAfterMs()));
-}
+        return Math.max(20, Math.min(1_000, failed.failure().getRetryAfterMs()));
+    }
 
-private static CompletableFuture<Command> throttle(Pull pull, CallFailedException failed) {
-        return pull.exchange()
-                .after(pauseMs(failed))
-                .thenApply(due -> {
-                    throw new RefusedException(ResponseCode.FLOW_CONTROL, failed.code() + ": " + failed.getMessage())
-                            .as(Refusal.Kind.of(failed.code()));
-                });
+    private static CompletableFuture<Command> throttle(Pull pull, CallFailedException failed) {
+        return pull.exchange().after(pauseMs(failed)).thenApply(due -> {
+            throw new RefusedException(ResponseCode.FLOW_CONTROL, failed.code() + ": " + failed.getMessage())
+                    .as(Refusal.Kind.of(failed.code()));
+        });
     }
 }

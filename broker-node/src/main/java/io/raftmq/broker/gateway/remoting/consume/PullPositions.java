@@ -1,5 +1,4 @@
 package io.raftmq.broker.gateway.remoting.consume;
-import io.raftmq.client.wire.proto.ListOffsetsRequest;
 
 import io.raftmq.broker.gateway.remoting.cluster.Registration;
 import io.raftmq.broker.gateway.remoting.codec.Command;
@@ -11,6 +10,7 @@ import io.raftmq.client.wire.proto.ClassicFilters;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ClassicQueueResponse;
+import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ReadFence;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
@@ -176,13 +176,16 @@ final class PullPositions {
     }
 
     /** An empty response for messages that cannot be read now. PULL_NOT_FOUND would tell an application that it has read them all. */
-CompletableFuture<Command> stay(Pull pull, Topic topic) {
-return OffsetHandlers.list(pull.exchange(), topic, ListOffsetsRequest.newBuilder().setLatest(true))
-.thenApply(queue -> pull.response(ResponseCode.PULL_RETRY_IMMEDIATELY,
-new Fetched(List.of(), pull.offset(), queue.getLogStartOffset(), queue.getEndOffset()), pullFrom(pull, topic.uid())));
-}
+    CompletableFuture<Command> stay(Pull pull, Topic topic) {
+        return OffsetHandlers.list(
+                        pull.exchange(), topic, ListOffsetsRequest.newBuilder().setLatest(true))
+                .thenApply(queue -> pull.response(
+                        ResponseCode.PULL_RETRY_IMMEDIATELY,
+                        new Fetched(List.of(), pull.offset(), queue.getLogStartOffset(), queue.getEndOffset()),
+                        pullFrom(pull, topic.uid())));
+    }
 
-boolean isRepeated(Pull pull) {
+    boolean isRepeated(Pull pull) {
         Position last = last(pull);
         return last != null && last.step() == Step.REPEATED;
     }

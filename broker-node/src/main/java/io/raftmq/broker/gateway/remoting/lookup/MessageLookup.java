@@ -1,13 +1,12 @@
 package io.raftmq.broker.gateway.remoting.lookup;
-import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
-import io.raftmq.broker.gateway.remoting.codec.RefusedException;
-import java.util.function.Supplier;
 
 import com.google.protobuf.Message;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.StoredRecord;
 import io.raftmq.broker.gateway.common.TopicNames;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
@@ -16,7 +15,6 @@ import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.client.wire.proto.TraceMessageRequest;
 import io.raftmq.client.wire.proto.TraceMessageResponse;
-import io.raftmq.client.wire.proto.TracedState;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
@@ -24,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Resolves an {@link OffsetId} to its topic and its stored message. Results complete on the exchange's event loop. */
 public final class MessageLookup {
@@ -102,55 +101,65 @@ public final class MessageLookup {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return find(topics.get(0), id, "");
-}
+    }
 
-private static Optional<Topic> named(MetadataImage image, OffsetId id, String name) {
+    private static Optional<Topic> named(MetadataImage image, OffsetId id, String name) {
         return image.topic(TopicNames.toNative(name))
                 .filter(topic -> id.mayBeOf(topic.uid()) && id.partition() < topic.partitions());
     }
 
     private CompletableFuture<Optional<FoundMessage>> find(Topic topic, OffsetId id, String uniqueKey) {
-if (id.held()) {
-return read(topic, id, id.positionBits(), uniqueKey);
-}
-// A guess that the key confirms saves a request. A wrong guess must not cost a read of the archive.
-CompletableFuture<Optional<FoundMessage>> guess = uniqueKey.isEmpty() || topic.wasTiered() ? CompletableFuture.completedFuture(Optional.empty()) : read(topic, id, id.positionBits(), uniqueKey);
-return orElse(guess, () -> bounds(topic, id).thenCompose(bounds -> {
-CompletableFuture<Optional<FoundMessage>> result = CompletableFuture.completedFuture(Optional.empty());
-for (long offset : candidates(id, bounds.header(), !uniqueKey.isEmpty())) {
-result = orElse(result, () -> read(topic, id, offset, uniqueKey));
-}
-return result;
-}));
-}
+        if (id.held()) {
+            return read(topic, id, id.positionBits(), uniqueKey);
+        }
+        // A guess that the key confirms saves a request. A wrong guess must not cost a read of the archive.
+        CompletableFuture<Optional<FoundMessage>> guess = uniqueKey.isEmpty() || topic.wasTiered()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : read(topic, id, id.positionBits(), uniqueKey);
+        return orElse(
+                guess,
+                () -> bounds(topic, id).thenCompose(bounds -> {
+                    CompletableFuture<Optional<FoundMessage>> result =
+                            CompletableFuture.completedFuture(Optional.empty());
+                    for (long offset : candidates(id, bounds.header(), !uniqueKey.isEmpty())) {
+                        result = orElse(result, () -> read(topic, id, offset, uniqueKey));
+                    }
+                    return result;
+                }));
+    }
 
-/**
- * The offsets to read, newest first. The id has only their low bits, and the partition may have grown beyond these.
- *
- * @param verified whether a unique key will tell the right message; if not, an ambiguous id is refused
- */
-static List<Long> candidates(OffsetId id, ListOffsetsResponse bounds, boolean verified) {
-List<Long> retained = id.positions(bounds.getLogStartOffset(), bounds.getEndOffset());
-if (retained.size() > 1 && !verified) {
-throw new RefusedException(ResponseCode.SYSTEM_ERROR, "this offset id is ambiguous: it fits offsets " + retained + " of queue " + id.partition() + "; look the message up by its unique key or queue offset");
-}
-// A group may still keep a message that is past retention.
-return retained.isEmpty() ? List.of(Math.max(id.positionBits(), id.position(bounds.getEndOffset()))) : retained;
-}
+    /**
+     * The offsets to read, newest first. The id has only their low bits, and the partition may have grown beyond these.
+     *
+     * @param verified whether a unique key will tell the right message; if not, an ambiguous id is refused
+     */
+    static List<Long> candidates(OffsetId id, ListOffsetsResponse bounds, boolean verified) {
+        List<Long> retained = id.positions(bounds.getLogStartOffset(), bounds.getEndOffset());
+        if (retained.size() > 1 && !verified) {
+            throw new RefusedException(
+                    ResponseCode.SYSTEM_ERROR,
+                    "this offset id is ambiguous: it fits offsets " + retained + " of queue " + id.partition()
+                            + "; look the message up by its unique key or queue offset");
+        }
+        // A group may still keep a message that is past retention.
+        return retained.isEmpty() ? List.of(Math.max(id.positionBits(), id.position(bounds.getEndOffset()))) : retained;
+    }
 
-private static CompletableFuture<Optional<FoundMessage>> orElse(CompletableFuture<Optional<FoundMessage>> first, Supplier<CompletableFuture<Optional<FoundMessage>>> next) {
-return first.thenCompose(found -> found.isPresent() ? first : next.get());
-}
+    private static CompletableFuture<Optional<FoundMessage>> orElse(
+            CompletableFuture<Optional<FoundMessage>> first, Supplier<CompletableFuture<Optional<FoundMessage>>> next) {
+        return first.thenCompose(found -> found.isPresent() ? first : next.get());
+    }
 
-private CompletableFuture<Optional<FoundMessage>> read(Topic topic, OffsetId id, long position, String uniqueKey) {
-return trace(topic, id, position)
-.thenCompose(response -> StoredRecord.uncompressedBytes(response.payload()) <= DECODE_ON_LOOP_BYTES
-? CompletableFuture.completedFuture(decode(topic, id, response))
-: exchange.offLoop(() -> decode(topic, id, response)))
-.thenApply(found -> found.filter(message -> uniqueKey.isEmpty() || message.uniqueKey().equals(uniqueKey)));
-}
+    private CompletableFuture<Optional<FoundMessage>> read(Topic topic, OffsetId id, long position, String uniqueKey) {
+        return trace(topic, id, position)
+                .thenCompose(response -> StoredRecord.uncompressedBytes(response.payload()) <= DECODE_ON_LOOP_BYTES
+                        ? CompletableFuture.completedFuture(decode(topic, id, response))
+                        : exchange.offLoop(() -> decode(topic, id, response)))
+                .thenApply(found -> found.filter(
+                        message -> uniqueKey.isEmpty() || message.uniqueKey().equals(uniqueKey)));
+    }
 
-private CompletableFuture<Response<ListOffsetsResponse>> bounds(Topic topic, OffsetId id) {
+    private CompletableFuture<Response<ListOffsetsResponse>> bounds(Topic topic, OffsetId id) {
         ListOffsetsRequest request = ListOffsetsRequest.newBuilder()
                 .setTopicUid(topic.uid())
                 .setPartition(id.partition())

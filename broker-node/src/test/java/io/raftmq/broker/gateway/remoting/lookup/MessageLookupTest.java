@@ -19,7 +19,9 @@ class MessageLookupTest {
 
     @Test
     void anAmbiguousIdIsRefusedWithoutAUniqueKey() {
-        assertThatThrownBy(() -> candidates(7, WRAP + 8, false)).isInstanceOf(RefusedException.class).hasMessageContaining("ambiguous");
+        assertThatThrownBy(() -> candidates(7, WRAP + 8, false))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("ambiguous");
         assertThat(candidates(7, WRAP + 7, false)).containsExactly(7L);
         assertThat(candidates(8, WRAP + 8, false)).containsExactly(WRAP + 7);
     }
@@ -31,7 +33,10 @@ class MessageLookupTest {
     }
 
     private static List<Long> candidates(long start, long end, boolean verified) {
-        ListOffsetsResponse bounds = ListOffsetsResponse.newBuilder().setLogStartOffset(start).setEndOffset(end).build();
+        ListOffsetsResponse bounds = ListOffsetsResponse.newBuilder()
+                .setLogStartOffset(start)
+                .setEndOffset(end)
+                .build();
         return MessageLookup.candidates(OffsetId.of(1, 0, 7, false), bounds, verified);
     }
 }

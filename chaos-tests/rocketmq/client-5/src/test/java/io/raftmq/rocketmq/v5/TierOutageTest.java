@@ -35,10 +35,14 @@ class TierOutageTest {
     void readersWaitAndASendBackIsStillRetried(@TempDir Path dir) throws Exception {
         assumeTrue(Broker.isRaftMq());
         Path store = Files.createDirectory(dir.resolve("store"));
-        try (Broker broker = Broker.start("tier-outage", 1, "tier.store=" + store, "retention.check=100ms", "rocketmq.delay-levels=1s");
+        try (Broker broker = Broker.start(
+                        "tier-outage", 1, "tier.store=" + store, "retention.check=100ms", "rocketmq.delay-levels=1s");
                 Clients clients = new Clients(broker)) {
             TestTopic topic = TestTopic.create(clients, 1);
-            MQAdminImpl admin = topic.producer().getDefaultMQProducerImpl().getMqClientFactory().getMQAdminImpl();
+            MQAdminImpl admin = topic.producer()
+                    .getDefaultMQProducerImpl()
+                    .getMqClientFactory()
+                    .getMQAdminImpl();
             DefaultMQPushConsumer tail = clients.pushConsumer(Clients.name("tail"), topic.name(), "*");
             List<MessageExt> atTail = Clients.collect(tail);
             await("the first message", () -> !atTail.isEmpty());
@@ -52,7 +56,8 @@ class TierOutageTest {
             Files.move(store, dir.resolve("unmounted"));
 
             List<MessageExt> fromStart = Clients.collect(clients.pushConsumer(Clients.name("late"), topic.name(), "*"));
-            DefaultMQPullConsumer puller = clients.add(new DefaultMQPullConsumer(Clients.name("pull")), DefaultMQPullConsumer::shutdown);
+            DefaultMQPullConsumer puller =
+                    clients.add(new DefaultMQPullConsumer(Clients.name("pull")), DefaultMQPullConsumer::shutdown);
             puller.start();
             PullResult empty = puller.pull(topic.first(), "*", admin.searchOffset(topic.first(), 0), 32, 30_000);
             assertThat(empty.getPullStatus()).isEqualTo(PullStatus.NO_MATCHED_MSG);
@@ -69,13 +74,18 @@ class TierOutageTest {
             await("the history", () -> bodies(fromStart).containsAll(List.of("seed", "new")));
             assertThat(fromStart).extracting(MessageExt::getReconsumeTimes).containsOnly(0);
             assertThat(admin.viewMessage(topic.name(), offsetId).getBody()).isEqualTo(seed.getBody());
-            assertThat(admin.queryMessageByUniqKey(topic.name(), seed.getMsgId()).getBody()).isEqualTo(seed.getBody());
+            assertThat(admin.queryMessageByUniqKey(topic.name(), seed.getMsgId())
+                            .getBody())
+                    .isEqualTo(seed.getBody());
         }
     }
 
     private static long status(Broker broker, TestTopic topic, String key) throws IOException {
-        try (InputStream json = URI.create("http://" + broker.values("http").get(0) + "/status").toURL().openStream()) {
-            Matcher value = Pattern.compile('"' + topic.name() + "\"[^}]*\"" + key + "\":(\\d+)").matcher(new String(json.readAllBytes(), UTF_8));
+        try (InputStream json = URI.create("http://" + broker.values("http").get(0) + "/status")
+                .toURL()
+                .openStream()) {
+            Matcher value = Pattern.compile('"' + topic.name() + "\"[^}]*\"" + key + "\":(\\d+)")
+                    .matcher(new String(json.readAllBytes(), UTF_8));
             assertThat(value.find()).as(key).isTrue();
             return Long.parseLong(value.group(1));
         }
