@@ -52,7 +52,7 @@ final class StoppedNode implements Coordinator.Network, AutoCloseable {
                     Startup.storeOptions(
                             config, directory.openStore(), identity, self, new PeerLocations(UnaryOperator.identity())),
                     faults));
-            survivor = new LocalSurvivor(directory, files, store, beforeWrite);
+            survivor = new LocalSurvivor(config, directory, files, store, beforeWrite);
             network = new NodeAssembly(config, new LiveSettings(config), directory, closing).openNetwork();
             opened = true;
         } finally {

@@ -77,7 +77,7 @@ final class BackupRules {
                 .setFirstPartitions(topic.firstPartitions())
                 .setSettings(RouteAnswers.settings(topic.config()))
                 .setCreation(topic.creation())
-                .setRestoring(topic.restoring())
+                .setRestoring(topic.restoring()).setWasTiered(topic.wasTiered())
                 .addAllOfflinePartitions(image.partitionsOf(topic).stream()
                         .filter(Partition::isOffline)
                         .map(partition -> partition.id().partition())

@@ -1,4 +1,5 @@
 package io.raftmq.meta.state;
+import io.raftmq.meta.record.FeatureLevel;
 
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.BackupCluster;
@@ -90,13 +91,14 @@ final class RestoreRules {
                 request.getFirstPartitions(),
                 1,
                 request.getTopic().getPartitions());
-        Decision ordinary = new TopicRules().create(request.getTopic(), image, reports);
+        if (request.getArchived()) { Bounds.level("tiered storage", FeatureLevel.TIER, image); }
+Decision ordinary = new TopicRules().create(request.getTopic(), image, reports);
         List<MetaRecord> records = new ArrayList<>();
         for (MetaRecord created : ordinary.records()) {
             MetaRecord.Builder record = created.toBuilder();
             record.getTopicCreatedBuilder()
                     .getTopicBuilder()
-                    .setRestoring(true)
+                    .setRestoring(true).setWasTiered(request.getArchived() || created.getTopicCreated().getTopic().getWasTiered())
                     .setFirstPartitions(request.getFirstPartitions());
             records.add(record.build());
         }

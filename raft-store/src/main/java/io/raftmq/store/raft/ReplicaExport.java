@@ -1,4 +1,5 @@
 package io.raftmq.store.raft;
+import io.raftmq.store.StateReader;
 
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.commitlog.api.GroupLog;
@@ -41,6 +42,11 @@ public final class ReplicaExport implements AutoCloseable {
     /** Up to {@code most} bytes of the snapshot stream; empty at its end; null if no snapshot is open. */
     public @Nullable ByteBuffer readState(long offset, int most) {
         return stream == null ? null : stream.read(offset, most);
+    }
+
+    /** The snapshot's rows; null if none is open. */
+    public @Nullable StateReader state() {
+        return stream == null ? null : stream.rows();
     }
 
     /** Frees the snapshot. */

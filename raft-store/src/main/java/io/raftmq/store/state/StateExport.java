@@ -1,4 +1,5 @@
 package io.raftmq.store.state;
+import io.raftmq.store.StateReader;
 
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -25,7 +26,9 @@ public final class StateExport implements AutoCloseable {
         restart();
     }
 
-    /** The last entry whose effects the stream holds. */
+    public StateReader rows() { return snapshot; }
+
+/** The last entry whose effects the stream holds. */
     public long appliedIndex() {
         return snapshot.appliedIndex();
     }

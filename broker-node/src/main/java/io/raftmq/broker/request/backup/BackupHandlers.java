@@ -1,4 +1,5 @@
 package io.raftmq.broker.request.backup;
+import io.raftmq.client.wire.proto.RestoreReplicaRequest;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -42,16 +43,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the requests of backup and restore on one thread, which is started by the first request and may block on the disk. */
+/** Serves the requests of backup and restore on one thread that may block on the disk, and one that may block on the tier's store. */
 public final class BackupHandlers implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(BackupHandlers.class);
-    private static final int MAX_WAITING = 32;
-    private static final int RETRY_MS = 500;
-
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("backup", true));
-    private final Semaphore waiting = new Semaphore(MAX_WAITING);
-    private final AtomicBoolean sweeping = new AtomicBoolean();
+private final BackupThread thread;
+private final BackupThread archiveThread;
+private final ArchiveTransfers archive;
     private final PartitionLookup lookup;
     private final ExportSessions exports;
     private final ImportSessions imports;
@@ -59,20 +55,29 @@ public final class BackupHandlers implements AutoCloseable {
 
     public BackupHandlers(NodeServices node, RaftStore store, PeerAddress self, DiskWatch disk, PartitionHost host) {
         this.lookup = PartitionLookup.of(node);
-        this.exports = new ExportSessions(store, disk::isShort, node.monotonicNanos());
+        this.exports = new ExportSessions(store, node.meta()::image, disk::isShort, node.monotonicNanos());
         this.imports = new ImportSessions(store, self, node.meta()::image, disk, node.monotonicNanos());
         this.replacements = new Replacements(store, host, node, imports);
+this.archive = new ArchiveTransfers(node, store, imports);
+this.thread = new BackupThread("backup", () -> { exports.sweep(); imports.sweep(); });
+this.archiveThread = new BackupThread("backup-archive", archive::sweep);
     }
 
     public void register(ApiTable table) {
         table.put(ApiKey.BACKUP_PARTITION, this::backUp);
         table.put(
                 ApiKey.RESTORE_SURVEY,
-                (call, request) -> run(
+                (call, request) -> thread.run(
                         call, () -> StateSurvey.count(request, settingsAfter(request), System.currentTimeMillis())));
-        table.put(ApiKey.RESTORE_PREPARE, (call, request) -> run(call, () -> replacements.serve(request)));
-        table.put(ApiKey.RESTORE_REPLICA, (call, request) -> run(call, () -> imports.serve(request)));
-    }
+        table.put(ApiKey.RESTORE_PREPARE, (call, request) -> thread.run(call, () -> replacements.serve(request)));
+        table.put(ApiKey.RESTORE_REPLICA, this::restore); }
+
+private void restore(Call call, RestoreReplicaRequest request) {
+switch (request.getStep()) {
+case BACKUP_STORE -> archiveThread.run(call, () -> archive.checkStore(request.getVerifyStore()));
+case BACKUP_ARCHIVE -> archiveThread.run(call, () -> archive.write(request));
+case BACKUP_CHUNKS, UNRECOGNIZED -> call.fail(ErrorCode.INVALID_ARGUMENT, "unknown restore step");
+default -> thread.run(call, () -> imports.serve(request)); } }
 
     /** Each group's settings once the restore has ended. */
     private Function<String, GroupSettings> settingsAfter(RestoreSurveyRequest request) {
@@ -96,12 +101,14 @@ public final class BackupHandlers implements AutoCloseable {
         if (partition == null) {
             return;
         }
-        if (request.getStep() == BackupStep.BACKUP_BEGIN) {
+        partition.status().holdArchive(Sessions.TIMEOUT);
+if (request.getStep() == BackupStep.BACKUP_ARCHIVE) { archiveThread.run(call, () -> archive.read(request));
+} else if (request.getStep() == BackupStep.BACKUP_BEGIN) {
             // The snapshot then holds everything that was acknowledged before the request.
             partition.submitAfterReadBarrier(call, leader -> {
                 long timeMs = leader.nowMs();
                 ClassicOffsets classic = classicOffsets(leader.machine().groups());
-                run(
+                thread.run(
                         call,
                         () -> exports.serve(request).toBuilder()
                                 .setTimeMs(timeMs)
@@ -109,7 +116,7 @@ public final class BackupHandlers implements AutoCloseable {
                                 .build());
             });
         } else {
-            run(call, () -> exports.serve(request));
+            thread.run(call, () -> exports.serve(request));
         }
     }
 
@@ -124,65 +131,8 @@ public final class BackupHandlers implements AutoCloseable {
         return offsets.build();
     }
 
-    private void run(Call call, Supplier<MessageLite> work) {
-        if (!waiting.tryAcquire()) {
-            call.fail(Failures.of(ErrorCode.BUSY, "too many backup and restore requests are waiting", RETRY_MS));
-            return;
-        }
-        try {
-            if (!sweeping.getAndSet(true)) {
-                var unused = thread.scheduleWithFixedDelay(this::sweep, 1, 1, TimeUnit.SECONDS);
-            }
-            thread.execute(() -> {
-                waiting.release();
-                answer(call, work);
-            });
-        } catch (RejectedExecutionException e) {
-            call.fail(Failures.of(ErrorCode.NOT_READY, "this node is stopping", RETRY_MS));
-        }
-    }
-
-    private static void answer(Call call, Supplier<MessageLite> work) {
-        if (!call.isOpen()) {
-            call.abandon();
-            return;
-        }
-        try {
-            call.answer(work.get());
-        } catch (InvalidRequestException e) {
-            call.fail(Failures.of(e.code(), String.valueOf(e.getMessage()), RETRY_MS));
-        } catch (DamagedEntryException e) {
-            call.fail(Failures.of(ErrorCode.DAMAGED_DATA, String.valueOf(e.getMessage()), RETRY_MS));
-        } catch (LogFullException e) {
-            call.fail(Failures.of(ErrorCode.DISK_FULL, String.valueOf(e.getMessage()), RETRY_MS));
-        } catch (IllegalArgumentException | MalformedException e) {
-            call.fail(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
-        } catch (RuntimeException e) {
-            LOG.warn("{} failed", call.api(), e);
-            call.failForFault();
-        }
-    }
-
-    private void sweep() {
-        try {
-            exports.sweep();
-            imports.sweep();
-        } catch (RuntimeException e) {
-            LOG.warn("an expired backup or restore session could not be closed", e);
-        }
-    }
-
-    /** The thread is not interrupted, since that would close the log's files. */
-    @Override
-    public void close() {
-        thread.shutdown();
-        try {
-            if (thread.awaitTermination(10, TimeUnit.SECONDS)) {
-                exports.close();
-                imports.close();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
+/** The disk's thread is not interrupted, since that would close the log's files. */
+@Override
+public void close() { archiveThread.stop(true);
+if (thread.stop(false)) { exports.close(); imports.close(); } }
 }

@@ -1,4 +1,10 @@
 package io.raftmq.broker.request.backup;
+import io.raftmq.broker.replica.archive.ChunkEntries;
+import io.raftmq.store.StateReader;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.broker.partition.query.Archive;
+import java.util.function.Supplier;
+import java.util.Objects;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.broker.request.common.InvalidRequestException;
@@ -22,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** The steps of BACKUP_PARTITION. A backup delays trims only while it keeps reading and the disk has space. Not thread-safe. */
 final class ExportSessions {
     private static final int PIECE_BYTES = 1 << 20;
+private static final int PAGE_CHUNKS = 4_000;
     private static final BackupPartitionResponse LOST =
             BackupPartitionResponse.newBuilder().setLost(true).build();
 
@@ -31,11 +38,12 @@ final class ExportSessions {
     private record Session(RaftGroup replica, ReplicaExport export, long firstIndex) {}
 
     private final RaftStore store;
+private final Supplier<MetadataImage> image;
     private final BooleanSupplier diskIsShort;
     private final Sessions<Key, Session> sessions;
 
-    ExportSessions(RaftStore store, BooleanSupplier diskIsShort, LongSupplier nanos) {
-        this.store = store;
+    ExportSessions(RaftStore store, Supplier<MetadataImage> image, BooleanSupplier diskIsShort, LongSupplier nanos) {
+        this.store = store; this.image = image;
         this.diskIsShort = diskIsShort;
         this.sessions = new Sessions<>(nanos, session -> session.export().close());
     }
@@ -43,14 +51,15 @@ final class ExportSessions {
     BackupPartitionResponse serve(BackupPartitionRequest request) {
         Key key = new Key(new GroupId(request.getTopicUid(), request.getPartition()), request.getSession());
         return switch (request.getStep()) {
-            case BACKUP_BEGIN -> begin(key, request.getIndex());
+            case BACKUP_BEGIN -> begin(key, request);
+case BACKUP_CHUNKS -> chunks(key, request.getIndex());
             case BACKUP_STATE -> state(key, request.getOffset());
             case BACKUP_LOG -> log(key, request);
             case BACKUP_END -> {
                 sessions.end(key);
                 yield BackupPartitionResponse.getDefaultInstance();
             }
-            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown backup step");
+            case BACKUP_ARCHIVE, BACKUP_STORE, UNRECOGNIZED -> throw new IllegalArgumentException("unknown backup step");
         };
     }
 
@@ -65,10 +74,14 @@ final class ExportSessions {
         sessions.endAll();
     }
 
-    private BackupPartitionResponse begin(Key key, long index) {
+    private BackupPartitionResponse begin(Key key, BackupPartitionRequest request) {
         Session session = open(key);
         hold(session, session.firstIndex());
         ReplicaPoint point = session.export().snapshot();
+boolean archived = !Archive.of(Objects.requireNonNull(session.export().state())).isEmpty();
+if (!request.getCopiesArchive() && (archived || isTiered(key.group()))) {
+sessions.end(key);
+throw new IllegalArgumentException("this backup tool would omit the archived messages of a tiered topic: use the raftmq command of the nodes' release"); }
         return BackupPartitionResponse.newBuilder()
                 .setPoint(BackupPoint.newBuilder()
                         .setTopicUid(key.group().topicUid())
@@ -77,9 +90,16 @@ final class ExportSessions {
                         .setPriorTerm(point.priorTerm())
                         .setAppliedIndex(point.appliedIndex())
                         .setAppliedTerm(point.appliedTerm()))
-                .setTerm(session.export().appliedTerm(index))
-                .build();
-    }
+                .setTerm(session.export().appliedTerm(request.getIndex())).setArchived(archived).build(); }
+
+private boolean isTiered(GroupId id) { return image.get().topic(id.topicUid()).filter(topic -> topic.config().localRetention().isOn()).isPresent(); }
+
+private BackupPartitionResponse chunks(Key key, long fromIndex) {
+Session session = find(key);
+StateReader state = session == null ? null : session.export().state();
+if (session == null || state == null) { return LOST; }
+hold(session, session.firstIndex());
+return BackupPartitionResponse.newBuilder().addAllChunks(Archive.of(state).liveChunks(fromIndex, PAGE_CHUNKS).stream().map(ArchiveTransfers::describe).toList()).build(); }
 
     private BackupPartitionResponse state(Key key, long offset) {
         Session session = find(key);
@@ -111,7 +131,7 @@ final class ExportSessions {
         long skip = request.getOffset();
         try {
             for (long index = request.getIndex(); index <= last && piece.hasRemaining(); index++) {
-                byte[] entry = encode(export.read(index));
+                byte[] entry = ChunkEntries.of(export.read(index)).encode();
                 InvalidRequestException.require(skip >= 0 && skip < entry.length, "the offset is outside the entry");
                 piece.put(entry, (int) skip, Math.min(entry.length - (int) skip, piece.remaining()));
                 skip = 0;
@@ -122,16 +142,6 @@ final class ExportSessions {
         return BackupPartitionResponse.newBuilder()
                 .setData(ByteString.copyFrom(piece.flip()))
                 .build();
-    }
-
-    private static byte[] encode(LogRecord record) {
-        int kind = switch (record.kind()) {
-            case DATA -> BackupEntry.DATA;
-            case CONFIGURATION -> BackupEntry.CONFIGURATION;
-            case NO_OP -> BackupEntry.NO_OP;
-        };
-        ByteBuffer payload = kind == BackupEntry.DATA ? record.payload() : ByteBuffer.allocate(0);
-        return new BackupEntry(record.index(), record.term(), kind, payload).encode();
     }
 
     private void hold(Session session, long index) {

@@ -177,7 +177,10 @@ final class ImportSessions {
         return new LogRecord(kind, entry.index(), entry.term(), entry.payload());
     }
 
-    private List<PeerAddress> voters(GroupId id, long term) {
+    /** Refuses a partition that is not being restored to this node. Any thread. */
+void requireRestoring(GroupId id, long term) { var unused = voters(id, term); }
+
+private List<PeerAddress> voters(GroupId id, long term) {
         MetadataImage now = image.get();
         Topic topic = now.topic(id.topicUid()).orElse(null);
         if (topic == null) {

@@ -19,10 +19,13 @@ final class Sessions<K, V> {
     private record Used<V>(V value, long nanos) {}
 
     private final Map<K, Used<V>> open = new HashMap<>();
-    private final LongSupplier nanos;
+    private final int max;
+private final LongSupplier nanos;
     private final Consumer<V> closer;
 
-    Sessions(LongSupplier nanos, Consumer<V> closer) {
+    Sessions(LongSupplier nanos, Consumer<V> closer) { this(MAX, nanos, closer); }
+
+Sessions(int max, LongSupplier nanos, Consumer<V> closer) { this.max = max;
         this.nanos = nanos;
         this.closer = closer;
     }
@@ -37,7 +40,7 @@ final class Sessions<K, V> {
     /** Replaces the session with that key. The one that was idle longest makes way: its tool has most likely died. */
     V open(K key, Supplier<V> maker) {
         end(key);
-        if (open.size() >= MAX) {
+        if (open.size() >= max) {
             end(Collections.min(
                             open.entrySet(),
                             Comparator.comparingLong(each -> each.getValue().nanos()))

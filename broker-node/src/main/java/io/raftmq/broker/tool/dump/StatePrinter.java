@@ -1,4 +1,5 @@
 package io.raftmq.broker.tool.dump;
+import io.raftmq.broker.replica.archive.TierStore;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.partition.PartitionMachine;
@@ -30,6 +31,7 @@ final class StatePrinter {
     private final Batches batches;
     private final Selection selection;
     private final Output output;
+private final String archived;
     private final Set<ObjectNode> committedProgress;
     private final Map<String, Long> committedLetters = new HashMap<>();
 
@@ -46,6 +48,7 @@ final class StatePrinter {
         this.batches = batches;
         this.selection = selection;
         this.output = output;
+archived = "archived in tier.store below " + TierStore.prefix(lines.id()) + ", and no longer in this directory";
         committedEnd = machine.endOffset();
         committedProgress = progress();
         machine.groups()
@@ -57,7 +60,7 @@ final class StatePrinter {
     void print() {
         if (selection.includes(LineType.MESSAGE)) {
             if (selection.includesAllMessages()) {
-                output.requireRoom(machine.retainedBytes());
+                output.requireRoom(machine.archive().localBytes());
             }
             printOwed();
             printMessages();
@@ -93,7 +96,7 @@ final class StatePrinter {
                         ? null
                         : read(machine.messages().located(entry), owed.offset() - entry.baseOffset());
                 if (entry == null || message == null) {
-                    missing.add(owed.offset(), owed.offset());
+                    missing.add(owed.offset(), owed.offset(), entry == null ? GapRuns.CORRUPT : whyUnreadable(machine.messages().located(entry)));
                 } else {
                     ObjectNode line = lines.queued(
                             LineType.MESSAGE,
@@ -123,7 +126,7 @@ final class StatePrinter {
                     for (; offset < entry.endOffset() && offset <= last; offset++) {
                         MessageRecord message = read(located, offset - entry.baseOffset());
                         if (message == null) {
-                            missing.add(offset, offset);
+                            missing.add(offset, offset, whyUnreadable(located));
                         } else {
                             output.print(lines.queued(
                                     LineType.MESSAGE,
@@ -196,9 +199,10 @@ final class StatePrinter {
     }
 
     private void printDeadLetter(String group, DeadLetter letter, GapRuns missing) {
-        MessageRecord message = read(machine.messages().located(DeadLetterQueues.entryOf(letter)), 0);
+        QueueEntry located = machine.messages().located(DeadLetterQueues.entryOf(letter));
+MessageRecord message = read(located, 0);
         if (message == null) {
-            missing.add(letter.offset(), letter.offset());
+            missing.add(letter.offset(), letter.offset(), whyUnreadable(located));
             return;
         }
         boolean committed = letter.number() < committedLetters.getOrDefault(group, 0L);
@@ -236,7 +240,10 @@ final class StatePrinter {
         return progress;
     }
 
-    private @Nullable MessageRecord read(QueueEntry located, long number) {
+    private String whyUnreadable(QueueEntry located) {
+return located.raftIndex() < machine.archive().localFrom() && located.position() < QueueEntry.LOST_POSITION ? archived : GapRuns.CORRUPT; }
+
+private @Nullable MessageRecord read(QueueEntry located, long number) {
         return batches.message(
                 located.raftIndex(), located.position(), located.length(), located.firstSlot() + (int) number);
     }

@@ -79,7 +79,7 @@ public final class Coordinator {
         }
     }
 
-    /** How many entries {@link #propose} has copied from one survivor to another. */
+    /** How many entries {@link #propose} has copied to a survivor, from another or from the tier's store. */
     public long repairedEntries() {
         return repaired;
     }
@@ -91,8 +91,9 @@ public final class Coordinator {
             interrupted.get().getSurvivorsList().forEach(survivor -> requireUnlessLost(survivor.getNodeId()));
             return new Proposal(interrupted.get(), Stage.INTERRUPTED);
         }
-        repairGaps();
-        completeBetterLogs(false);
+        repairGaps(false);
+repairGaps(true); // last, so that the store is needed only for what no survivor has
+completeBetterLogs(false);
         SortedMap<Integer, RecoverySurvey> surveys = new TreeMap<>();
         statuses.forEach((node, status) -> surveys.put(node, status.getSurvey()));
         RecoverySurvey metadata = Planner.newestMetadata(surveys);
@@ -134,12 +135,12 @@ public final class Coordinator {
         };
     }
 
-    private void repairGaps() {
+    private void repairGaps(boolean fromArchive) {
         survivors.forEach((node, target) -> survivors.forEach((other, donor) -> {
             RecoverySurvey survey = surveyOf(node);
-            if (!other.equals(node)
+            if ((fromArchive || !other.equals(node))
                     && survey.getClusterId().equals(surveyOf(other).getClusterId())) {
-                long copied = GapRepair.copy(donor, target, survey);
+                long copied = fromArchive ? GapRepair.copyArchived(donor, surveyOf(other), target, survey) : GapRepair.copy(donor, target, survey);
                 if (copied > 0) {
                     repaired += copied;
                     statuses.put(node, target.status());

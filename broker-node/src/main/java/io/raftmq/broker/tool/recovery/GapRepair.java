@@ -1,4 +1,7 @@
 package io.raftmq.broker.tool.recovery;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.function.BiFunction;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.proto.RecoveryCopy;
@@ -36,8 +39,17 @@ final class GapRepair {
         return copied;
     }
 
-    /**
-     * Replaces the target's entries after {@code common} by the donor's, with tombstones for those that the donor cannot read.
+    /** The same from the tier's store, with the chunks that the donor's usable replicas know of. It may be the target itself. */
+static long copyArchived(Survivor donor, RecoverySurvey ofDonor, Survivor target, RecoverySurvey survey) {
+Set<GroupId> usable = ofDonor.getCopiesList().stream().filter(Copies::isUsable).map(copy -> new GroupId(copy.getTopicUid(), copy.getPartition())).filter(id -> !id.equals(GroupId.METADATA)).collect(Collectors.toSet());
+long copied = 0;
+for (RecoveryCopy copy : survey.getCopiesList()) {
+if (usable.contains(new GroupId(copy.getTopicUid(), copy.getPartition()))) {
+for (RecoveryGap gap : copy.getGapsList()) { copied += copy(donor, target, gap.toBuilder().setFromArchive(true).build()); } } }
+return copied; }
+
+/**
+ * Replaces the target's entries after {@code common} by the donor's, with tombstones for those that the donor cannot read.
      * Returns the number of entries copied.
      */
     static long copyTail(Survivor donor, RecoveryCopy log, Survivor target, long common) {
@@ -106,8 +118,8 @@ final class GapRepair {
                 .build();
     }
 
-    static RecoveryEntries read(LogGaps from, RecoveryGap gap) {
-        List<LogRecord> records = from.copiesFor(
+    static RecoveryEntries read(BiFunction<GroupId, LogGap, List<LogRecord>> from, RecoveryGap gap) {
+        List<LogRecord> records = from.apply(
                 new GroupId(gap.getTopicUid(), gap.getPartition()),
                 new LogGap(
                         gap.getFirstIndex(), gap.getLastIndex(), gap.getMinTerm(), gap.getMaxTerm(), gap.getAnchor()));

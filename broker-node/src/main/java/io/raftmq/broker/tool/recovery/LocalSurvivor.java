@@ -1,4 +1,7 @@
 package io.raftmq.broker.tool.recovery;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.metrics.TierCounters;
+import io.raftmq.broker.replica.archive.TierStore;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.broker.cluster.identity.DataDirectory;
@@ -33,13 +36,15 @@ public final class LocalSurvivor implements Survivor {
     private final RecoveryFiles files;
     private final StoppedStore store;
     private final Runnable beforeWrite;
+private final ArchivedEntries archive;
 
     /** @param beforeWrite run before each change on disk; tests crash there */
-    public LocalSurvivor(DataDirectory directory, RecoveryFiles files, StoppedStore store, Runnable beforeWrite) {
+    public LocalSurvivor(BrokerConfig config, DataDirectory directory, RecoveryFiles files, StoppedStore store, Runnable beforeWrite) {
         this.directory = directory;
         this.files = files;
         this.store = store;
         this.beforeWrite = beforeWrite;
+this.archive = new ArchivedEntries(store, TierStore.open(config, new TierCounters(), () -> image().orElse(MetadataImage.EMPTY)));
     }
 
     @Override
@@ -62,7 +67,7 @@ public final class LocalSurvivor implements Survivor {
 
     @Override
     public RecoveryEntries read(RecoveryGap gap) {
-        return GapRepair.read(store.gaps(), gap);
+        return GapRepair.read(gap.getFromArchive() ? archive::copiesFor : store.gaps()::copiesFor, gap);
     }
 
     @Override

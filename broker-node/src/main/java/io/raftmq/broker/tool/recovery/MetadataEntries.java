@@ -1,4 +1,10 @@
 package io.raftmq.broker.tool.recovery;
+import io.raftmq.meta.record.FeatureLevel;
+import io.raftmq.meta.model.Topic;
+import java.util.stream.Stream;
+import io.raftmq.meta.record.TopicValues;
+import io.raftmq.meta.model.TopicConfig;
+import io.raftmq.meta.model.LocalRetention;
 
 import io.raftmq.client.wire.proto.RecoveryGroup;
 import io.raftmq.client.wire.proto.RecoveryOutcome;
@@ -93,7 +99,18 @@ final class MetadataEntries {
         return records;
     }
 
-    private static List<MetaRecord> records(RecoveryPlan plan, MetadataImage image) {
+    /** The metadata may have lost that a topic has an archive. Turning the tier on and off marks it, so that its objects are cleaned up. */
+private static List<MetaRecord> forgottenArchives(RecoveryPlan plan, MetadataImage image) {
+return plan.getGroupsList().stream().filter(RecoveryGroup::getArchived).map(RecoveryGroup::getTopicUid).distinct()
+.flatMap(uid -> image.topic(uid).stream()).filter(topic -> !topic.wasTiered())
+.flatMap(topic -> Stream.of(configured(topic, new LocalRetention(TopicConfig.UNLIMITED, Long.MAX_VALUE)), configured(topic, LocalRetention.OFF))).toList(); }
+
+private static MetaRecord configured(Topic topic, LocalRetention retention) {
+MetaRecord.Builder record = MetaRecord.newBuilder();
+record.getTopicConfiguredBuilder().setUid(topic.uid()).setConfig(TopicValues.of(topic.config().withLocalRetention(retention)));
+return record.build(); }
+
+private static List<MetaRecord> records(RecoveryPlan plan, MetadataImage image) {
         List<MetaRecord> records = new ArrayList<>(subscribersMissNothing(plan, image));
         ForgottenGroups.adopted(plan, image)
                 .forEach(group -> records.add(MetaRecord.newBuilder()
@@ -105,7 +122,8 @@ final class MetadataEntries {
             raised.getFeatureLevelRaisedBuilder().setLevel(plan.getRaisedLevel());
             records.add(raised.build());
         }
-        // Raft indexes and offsets are used again, so whatever is filed under the cluster's id must not be mixed with
+        if (Math.max(image.featureLevel(), plan.getRaisedLevel()) >= FeatureLevel.TIER) { records.addAll(forgottenArchives(plan, image)); }
+// Raft indexes and offsets are used again, so whatever is filed under the cluster's id must not be mixed with
         // the old.
         UUID id = UUID.nameUUIDFromBytes(plan.getClusterId().getBytes(StandardCharsets.UTF_8));
         records.add(MetaRecord.newBuilder()

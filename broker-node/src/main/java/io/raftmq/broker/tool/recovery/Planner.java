@@ -169,7 +169,8 @@ final class Planner {
                 && log.getLoss().getUnappliedEntries() == 0
                 && isMajority(whole, log.getVotersList())
                 && (log.getOldVotersCount() == 0 || isMajority(whole, log.getOldVotersList()));
-        if (log.hasLoss()) {
+        group.setArchived(!found.nodes(RecoveryCopy::getArchived).isEmpty());
+if (log.hasLoss()) {
             group.setLoss(log.getLoss());
         }
         for (int node : found.nodes(Copies::isUsable)) {

@@ -1,4 +1,7 @@
 package io.raftmq.client.cli.backup;
+import io.raftmq.client.objectstore.BadBackupException;
+import io.raftmq.client.objectstore.Sha256;
+import java.util.Arrays;
 
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.ObjectStore;
@@ -39,7 +42,7 @@ public final class Backups {
     }
 
     /** A reader goes on without its lock, since it checks every chunk. */
-    private void renewLock() {
+    void renewLock() {
         try {
             if (lock != null) {
                 lock.renew();
@@ -97,17 +100,22 @@ public final class Backups {
     }
 
     static List<BackupChunk> chunks(BackupPartition partition) {
-        return Stream.concat(partition.getStateList().stream(), partition.getLogList().stream())
+        return Stream.of(partition.getStateList(), partition.getLogList(), partition.getArchiveList()).flatMap(List::stream)
                 .toList();
     }
 
-    /** A chunk's part of the snapshot stream, or those of its entries that the partition needs. */
+    /** A chunk's part of the snapshot stream, or those of its entries that the partition needs. An archived chunk is returned whole. */
     ByteBuffer read(BackupManifest manifest, BackupPartition partition, BackupChunk chunk) throws IOException {
         renewLock();
         ChunkFormat format = new ChunkFormat(manifest.getCluster().getId(), partition.getPoint());
-        return format.body(
-                chunk,
-                store.get(format.key(chunk), chunk.getSize() + 1),
-                partition.getPoint().getFirstIndex());
-    }
+        String key = format.key(chunk);
+byte[] content = store.get(key, chunk.getSize() + 1);
+return chunk.getOriginCluster().isEmpty() ? format.body(chunk, content, partition.getPoint().getFirstIndex()) : archived(key, chunk, content); }
+
+/** Its header may name an earlier cluster or topic, so only the hash is checked. */
+private static ByteBuffer archived(String key, BackupChunk chunk, byte @Nullable [] content) throws BadBackupException {
+if (content == null || !matches(chunk, content)) { throw new BadBackupException("chunk " + key, (content == null ? "is missing" : "is truncated or damaged: its SHA-256 is not the one in the manifest") + ". Later backups may reuse this chunk: take a new one with raftmq backup create --full"); }
+return ByteBuffer.wrap(content); }
+
+static boolean matches(BackupChunk chunk, byte[] content) { return Arrays.equals(Sha256.of(content, content.length), chunk.getSha256().toByteArray()); }
 }

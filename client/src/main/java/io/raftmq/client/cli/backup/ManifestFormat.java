@@ -29,8 +29,7 @@ final class ManifestFormat {
 
     private static final byte[] MAGIC = "RMQBAK\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** Only an incomplete backup has version 2, so that a tool of 0.2.0 does not take it for a complete one. */
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
 
     private static final int HEADER_BYTES = 12;
     private static final DateTimeFormatter TIME =
@@ -52,12 +51,17 @@ final class ManifestFormat {
         }
         ByteBuffer out = ByteBuffer.allocate(length + Sha256.BYTES)
                 .put(MAGIC)
-                .putInt(manifest.getGapsCount() == 0 ? 1 : VERSION)
+                .putInt(versionOf(manifest))
                 .put(manifest.toByteArray());
         return out.put(Sha256.of(out.array(), length)).array();
     }
 
-    static BackupManifest decode(String id, byte[] content) throws BadBackupException {
+    /** The lowest version that describes it, so that an older tool refuses only what it would misread. */
+private static int versionOf(BackupManifest manifest) {
+if (manifest.getPartitionsList().stream().anyMatch(partition -> partition.getArchiveCount() > 0)) { return 3; }
+return manifest.getGapsCount() == 0 ? 1 : 2; }
+
+static BackupManifest decode(String id, byte[] content) throws BadBackupException {
         String name = "manifest " + PREFIX + id;
         BackupManifest manifest = parse(name, content);
         if (!manifest.getId().equals(id)) {
@@ -100,8 +104,7 @@ final class ManifestFormat {
             whole &= isValid(chunk) && chunk.getFirstIndex() == next && chunk.getLastIndex() >= next;
             next = chunk.getLastIndex() + 1;
         }
-        return whole
-                && next == point.getAppliedIndex() + 1
+        return whole && partition.getArchiveList().stream().allMatch(chunk -> isValid(chunk) && !chunk.getOriginCluster().isEmpty()) && next == point.getAppliedIndex() + 1
                 && partition.getStateList().stream().allMatch(chunk -> isValid(chunk) && chunk.getFirstIndex() == 0);
     }
 

@@ -1,4 +1,5 @@
 package io.raftmq.client.cli.backup;
+import java.nio.ByteBuffer;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.client.FailureCode;
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies partitions to the store: a snapshot of the state, then the log entries that no earlier chunk has. If the snapshot or the
+ * Copies partitions to the store: a snapshot of the state, then the log entries and archived chunks that it lacks. If the snapshot or the
  * entries are lost with a leader, it takes a new snapshot and keeps the chunks written so far.
  */
 final class PartitionBackup {
@@ -86,7 +87,7 @@ final class PartitionBackup {
                 copy.begin();
                 if (copy.result.getPoint().getAppliedIndex() == 0) {
                     return Optional.empty();
-                } else if (copy.state() && copy.log()) {
+                } else if (copy.listArchive() && copy.state() && copy.log() && copy.archive()) {
                     return Optional.of(copy.result.build());
                 }
             }
@@ -148,6 +149,8 @@ final class PartitionBackup {
         private final ChunkFormat format;
         private final long session = ThreadLocalRandom.current().nextLong();
         private final Set<BackupChunk> stored = new HashSet<>();
+private final List<BackupChunk> archived = new ArrayList<>();
+private boolean hasArchive;
 
         Copy(BackupTopic topic, int partition) {
             this.topic = topic;
@@ -175,7 +178,8 @@ final class PartitionBackup {
             BackupChunk last = known.isEmpty() ? BackupChunk.getDefaultInstance() : known.get(known.size() - 1);
             BackupPartitionResponse begun =
                     call(request(BackupStep.BACKUP_BEGIN).setIndex(last.getLastIndex()));
-            BackupPoint.Builder point = begun.getPoint().toBuilder();
+            hasArchive = begun.getArchived();
+BackupPoint.Builder point = begun.getPoint().toBuilder();
             boolean agrees = !known.isEmpty()
                     && begun.getTerm() == last.getLastTerm()
                     && last.getLastIndex() <= point.getAppliedIndex();
@@ -189,7 +193,36 @@ final class PartitionBackup {
                     .forEach(result::addLog);
         }
 
-        boolean state() throws IOException {
+        /** The chunks that are stored already join the result at once, so that an unfinished backup remembers them. */
+boolean listArchive() throws IOException {
+archived.clear();
+for (boolean more = hasArchive; more; ) {
+long from = archived.isEmpty() ? 0 : archived.get(archived.size() - 1).getLastIndex() + 1;
+BackupPartitionResponse page = call(request(BackupStep.BACKUP_CHUNKS).setIndex(from));
+if (page.getLost()) { return false; }
+more = archived.addAll(page.getChunksList()); }
+archived.stream().filter(stored::contains).forEach(result::addArchive);
+return true; }
+
+/** Comes last and needs no snapshot, so a long history delays no local trim and survives leader changes. */
+boolean archive() throws IOException {
+List<BackupChunk> lacking = archived.stream().filter(chunk -> !stored.contains(chunk)).toList();
+if (!lacking.isEmpty()) { cluster.endQuietly(topic, request(BackupStep.BACKUP_END).build()); }
+for (BackupChunk chunk : lacking) { if (!copyArchived(chunk)) { return false; } }
+result.clearArchive().addAllArchive(archived);
+return true; }
+
+private boolean copyArchived(BackupChunk chunk) throws IOException {
+ByteBuffer object = ByteBuffer.allocate(chunk.getSize());
+while (object.hasRemaining()) {
+BackupPartitionResponse piece = call(request(BackupStep.BACKUP_ARCHIVE).setChunk(chunk).setOffset(object.position()));
+if (piece.getLost()) { return false; }
+piece.getData().copyTo(object); }
+if (!Backups.matches(chunk, object.array())) { throw new IOException("chunk " + format.key(chunk) + " was damaged in transit: run the backup again"); }
+put(new ChunkFormat.Encoded(chunk, object.flip()), result::addArchive);
+return true; }
+
+boolean state() throws IOException {
             ByteString pending = ByteString.EMPTY;
             for (long offset = 0; ; ) {
                 BackupPartitionResponse piece =
@@ -244,7 +277,7 @@ final class PartitionBackup {
             return BackupPartitionRequest.newBuilder()
                     .setTopicUid(topic.getUid())
                     .setPartition(partition)
-                    .setSession(session)
+                    .setSession(session).setCopiesArchive(true)
                     .setStep(step);
         }
 

@@ -51,7 +51,8 @@ public final class RestoreRun {
     }
 
     private void restore() throws IOException {
-        if (plan.inPlace()) {
+        ArchiveWriter.requireStore(cluster, plan.topics(), true);
+if (plan.inPlace()) {
             new InPlaceRestore(cluster, plan).run(writer, transfer);
             return;
         }
@@ -114,7 +115,7 @@ public final class RestoreRun {
         return cluster.restore(RestoreMetadataRequest.newBuilder()
                         .setName(topic.create().getName())
                         .setCreate(RestoreTopic.newBuilder()
-                                .setTopic(topic.create())
+                                .setTopic(topic.create()).setArchived(topic.archivedBytes() > 0)
                                 .setFirstPartitions(topic.source().getFirstPartitions())))
                 .getTopic();
     }

@@ -119,7 +119,7 @@ class BackupFormatTest {
         BackupManifest.Builder gap = backups.manifest(ID).toBuilder();
         gap.getPartitionsBuilder(0).getPointBuilder().setAppliedIndex(7);
         assertRefused(manifest, ManifestFormat.encode(gap.build()), "do not cover");
-        assertRefused(manifest, ByteBuffer.wrap(good).putInt(8, 3).array(), "format version 3");
+        assertRefused(manifest, ByteBuffer.wrap(good).putInt(8, 4).array(), "format version 4");
         assertRefused(manifest, "PK some other archive".getBytes(UTF_8), "not a RaftMQ backup");
     }
 
