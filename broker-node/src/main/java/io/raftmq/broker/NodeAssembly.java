@@ -36,6 +36,7 @@ import io.raftmq.broker.net.Serving;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.broker.partition.model.HeldLimits;
 import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.replica.archive.ArchiveRepair;
 import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.disk.ClusterDisks;
 import io.raftmq.broker.replica.disk.DiskPressure;
@@ -248,6 +249,7 @@ final class NodeAssembly {
         if (tier.isConfigured()) {
             closing.add(tier.openCache(config, counters.tier()));
         }
+        store.scrubber().repairFrom(new ArchiveRepair(tier, store));
         ClusterDisks disks = new ClusterDisks(config.nodeId(), meta::image, System::nanoTime);
         DiskPressure pressure = closing.add(
                 new DiskPressure(disk, disks, store, partitions, network.links(), settings, tier, meta::image));

@@ -146,7 +146,8 @@ final class RecoverCommand implements Callable<Integer> {
         if (!json) {
             print(RecoveryReport.text(proposal.plan()));
             if (coordinator.repairedEntries() > 0) {
-                print("Corrupt log entries that were repaired from other survivors or tier.store: " + coordinator.repairedEntries());
+                print("Corrupt log entries that were repaired from other survivors or tier.store: "
+                        + coordinator.repairedEntries());
             }
         }
         if (confirm) {

@@ -1,5 +1,4 @@
 package io.raftmq.meta.state;
-import io.raftmq.meta.record.FeatureLevel;
 
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.BackupCluster;
@@ -24,6 +23,7 @@ import io.raftmq.meta.proto.SubscriptionValue;
 import io.raftmq.meta.proto.TopicRestored;
 import io.raftmq.meta.record.AssignmentValues;
 import io.raftmq.meta.record.ClusterValues;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.GroupSettingsValues;
 import io.raftmq.meta.record.GroupValues;
 import io.raftmq.meta.record.OverrideValues;
@@ -91,14 +91,18 @@ final class RestoreRules {
                 request.getFirstPartitions(),
                 1,
                 request.getTopic().getPartitions());
-        if (request.getArchived()) { Bounds.level("tiered storage", FeatureLevel.TIER, image); }
-Decision ordinary = new TopicRules().create(request.getTopic(), image, reports);
+        if (request.getArchived()) {
+            Bounds.level("tiered storage", FeatureLevel.TIER, image);
+        }
+        Decision ordinary = new TopicRules().create(request.getTopic(), image, reports);
         List<MetaRecord> records = new ArrayList<>();
         for (MetaRecord created : ordinary.records()) {
             MetaRecord.Builder record = created.toBuilder();
             record.getTopicCreatedBuilder()
                     .getTopicBuilder()
-                    .setRestoring(true).setWasTiered(request.getArchived() || created.getTopicCreated().getTopic().getWasTiered())
+                    .setRestoring(true)
+                    .setWasTiered(request.getArchived()
+                            || created.getTopicCreated().getTopic().getWasTiered())
                     .setFirstPartitions(request.getFirstPartitions());
             records.add(record.build());
         }

@@ -9,11 +9,13 @@ import io.raftmq.store.commitlog.api.LogFullException;
 import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.raft.EntryFetch.Status;
 import io.raftmq.store.transport.RaftTransport;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,9 +46,14 @@ final class EntryRepairs implements AutoCloseable {
      *
      * @param failure why the entry is still corrupt; null if it is readable now, or has left the log
      * @param answers what the peers that were asked have of it
+     * @param mayBeArchived the archive may have it, and could not be read
      */
-    record Outcome(@Nullable String failure, Map<PeerAddress, Status> answers) {
+    record Outcome(@Nullable String failure, Map<PeerAddress, Status> answers, boolean mayBeArchived) {
         static final Outcome REPAIRED = new Outcome(null, Map.of());
+
+        Outcome(@Nullable String failure, Map<PeerAddress, Status> answers) {
+            this(failure, answers, false);
+        }
 
         boolean repaired() {
             return failure == null;
@@ -72,6 +79,7 @@ final class EntryRepairs implements AutoCloseable {
     private final Map<GroupId, Supplier<Set<PeerAddress>>> peersOf = new ConcurrentHashMap<>();
     private final Map<CorruptEntry, Tracked> tracked = new LinkedHashMap<>();
     private final LongAdder repaired = new LongAdder();
+    private volatile EntryArchive archive = entry -> Optional.empty();
     private boolean sweeping;
     private boolean closed;
 
@@ -95,6 +103,10 @@ final class EntryRepairs implements AutoCloseable {
 
     void unregister(GroupId group, Supplier<Set<PeerAddress>> peers) {
         peersOf.remove(group, peers);
+    }
+
+    void useArchive(EntryArchive copies) {
+        archive = copies;
     }
 
     /** Entries repaired since the store was opened. */
@@ -233,14 +245,30 @@ final class EntryRepairs implements AutoCloseable {
         for (PeerAddress peer : peers) {
             EntryFetch.Answer answer = fetch.fetch(peer, entry);
             LogRecord record = answer.record();
-            if (record != null && store(entry, record, peer)) {
-                return isCorrupt(entry)
-                        ? new Outcome("the rewritten copy is corrupt too: replace the disk", Map.of())
-                        : Outcome.REPAIRED;
+            if (record != null && store(entry, record, peer.toString())) {
+                return rewritten(entry);
             }
             answers.put(peer, record == null ? answer.status() : Status.REJECTED);
         }
-        return new Outcome(describe(answers), answers);
+        return fromArchive(entry, answers);
+    }
+
+    private Outcome fromArchive(CorruptEntry entry, Map<PeerAddress, Status> answers) {
+        try {
+            Optional<LogRecord> copy = archive.read(entry);
+            return copy.isPresent() && store(entry, copy.get(), "the archive")
+                    ? rewritten(entry)
+                    : new Outcome(describe(answers), answers);
+        } catch (IOException | LogFullException e) {
+            return new Outcome(
+                    describe(answers) + "; its archived copy cannot be used now: " + e.getMessage(), answers, true);
+        }
+    }
+
+    private Outcome rewritten(CorruptEntry entry) {
+        return isCorrupt(entry)
+                ? new Outcome("the rewritten copy is corrupt too: replace the disk", Map.of())
+                : Outcome.REPAIRED;
     }
 
     private boolean isCorrupt(CorruptEntry entry) {
@@ -252,7 +280,7 @@ final class EntryRepairs implements AutoCloseable {
         }
     }
 
-    private boolean store(CorruptEntry entry, LogRecord record, PeerAddress from) {
+    private boolean store(CorruptEntry entry, LogRecord record, String from) {
         try {
             log.replace(entry.group(), record);
         } catch (IllegalArgumentException e) {

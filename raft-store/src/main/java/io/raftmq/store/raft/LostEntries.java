@@ -69,6 +69,11 @@ final class LostEntries {
                             ByteBuffer.wrap(ConfigurationCodec.encode(configuration.get()))));
             return new ScrubFinding(entry + " was corrupt and has been rebuilt from the stored membership", true);
         }
+        if (repair.mayBeArchived()) {
+            return new ScrubFinding(
+                    entry + " is corrupt, and is not given up while the archive may have it: " + repair.failure(),
+                    false);
+        }
         if (!reads.peers().stream().map(repair.answers()::get).allMatch(WITHOUT_COPY::contains)) {
             return new ScrubFinding(
                     entry + " is corrupt, and is not given up while another replica may have it: " + repair.failure(),

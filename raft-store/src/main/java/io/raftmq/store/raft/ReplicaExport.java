@@ -1,7 +1,7 @@
 package io.raftmq.store.raft;
-import io.raftmq.store.StateReader;
 
 import io.raftmq.store.DamagedEntryException;
+import io.raftmq.store.StateReader;
 import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.state.RocksGroupState;

@@ -122,6 +122,11 @@ public final class Scrubber {
         return bytesRead.sum();
     }
 
+    /** Sets where repairs look for an entry that no peer has. */
+    public void repairFrom(EntryArchive archive) {
+        host.repairs().useArchive(archive);
+    }
+
     /** Entries repaired since the store was opened, whoever found them corrupt. */
     public long entriesRepaired() {
         return host.repairs().repairedCount();

@@ -1,6 +1,6 @@
 package io.raftmq.store.state;
-import io.raftmq.store.StateReader;
 
+import io.raftmq.store.StateReader;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -26,9 +26,11 @@ public final class StateExport implements AutoCloseable {
         restart();
     }
 
-    public StateReader rows() { return snapshot; }
+    public StateReader rows() {
+        return snapshot;
+    }
 
-/** The last entry whose effects the stream holds. */
+    /** The last entry whose effects the stream holds. */
     public long appliedIndex() {
         return snapshot.appliedIndex();
     }

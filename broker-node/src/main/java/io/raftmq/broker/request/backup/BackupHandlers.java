@@ -1,11 +1,7 @@
 package io.raftmq.broker.request.backup;
-import io.raftmq.client.wire.proto.RestoreReplicaRequest;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.partition.StateSurvey;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.query.GroupStandings;
@@ -13,41 +9,30 @@ import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.broker.replica.host.PartitionHost;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiTable;
-import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
-import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.proto.BackupItem;
 import io.raftmq.client.wire.proto.BackupPartitionRequest;
 import io.raftmq.client.wire.proto.BackupStep;
 import io.raftmq.client.wire.proto.ClassicOffsets;
+import io.raftmq.client.wire.proto.RestoreReplicaRequest;
 import io.raftmq.client.wire.proto.RestoreSurveyRequest;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.record.GroupSettingsValues;
-import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.PeerAddress;
-import io.raftmq.store.commitlog.api.LogFullException;
 import io.raftmq.store.raft.RaftStore;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves the requests of backup and restore on one thread that may block on the disk, and one that may block on the tier's store. */
 public final class BackupHandlers implements AutoCloseable {
-private final BackupThread thread;
-private final BackupThread archiveThread;
-private final ArchiveTransfers archive;
+    private final BackupThread thread;
+    private final BackupThread archiveThread;
+    private final ArchiveTransfers archive;
     private final PartitionLookup lookup;
     private final ExportSessions exports;
     private final ImportSessions imports;
@@ -58,9 +43,12 @@ private final ArchiveTransfers archive;
         this.exports = new ExportSessions(store, node.meta()::image, disk::isShort, node.monotonicNanos());
         this.imports = new ImportSessions(store, self, node.meta()::image, disk, node.monotonicNanos());
         this.replacements = new Replacements(store, host, node, imports);
-this.archive = new ArchiveTransfers(node, store, imports);
-this.thread = new BackupThread("backup", () -> { exports.sweep(); imports.sweep(); });
-this.archiveThread = new BackupThread("backup-archive", archive::sweep);
+        this.archive = new ArchiveTransfers(node, store, imports);
+        this.thread = new BackupThread("backup", () -> {
+            exports.sweep();
+            imports.sweep();
+        });
+        this.archiveThread = new BackupThread("backup-archive", archive::sweep);
     }
 
     public void register(ApiTable table) {
@@ -70,14 +58,17 @@ this.archiveThread = new BackupThread("backup-archive", archive::sweep);
                 (call, request) -> thread.run(
                         call, () -> StateSurvey.count(request, settingsAfter(request), System.currentTimeMillis())));
         table.put(ApiKey.RESTORE_PREPARE, (call, request) -> thread.run(call, () -> replacements.serve(request)));
-        table.put(ApiKey.RESTORE_REPLICA, this::restore); }
+        table.put(ApiKey.RESTORE_REPLICA, this::restore);
+    }
 
-private void restore(Call call, RestoreReplicaRequest request) {
-switch (request.getStep()) {
-case BACKUP_STORE -> archiveThread.run(call, () -> archive.checkStore(request.getVerifyStore()));
-case BACKUP_ARCHIVE -> archiveThread.run(call, () -> archive.write(request));
-case BACKUP_CHUNKS, UNRECOGNIZED -> call.fail(ErrorCode.INVALID_ARGUMENT, "unknown restore step");
-default -> thread.run(call, () -> imports.serve(request)); } }
+    private void restore(Call call, RestoreReplicaRequest request) {
+        switch (request.getStep()) {
+            case BACKUP_STORE -> archiveThread.run(call, () -> archive.checkStore(request.getVerifyStore()));
+            case BACKUP_ARCHIVE -> archiveThread.run(call, () -> archive.write(request));
+            case BACKUP_CHUNKS, UNRECOGNIZED -> call.fail(ErrorCode.INVALID_ARGUMENT, "unknown restore step");
+            default -> thread.run(call, () -> imports.serve(request));
+        }
+    }
 
     /** Each group's settings once the restore has ended. */
     private Function<String, GroupSettings> settingsAfter(RestoreSurveyRequest request) {
@@ -102,8 +93,9 @@ default -> thread.run(call, () -> imports.serve(request)); } }
             return;
         }
         partition.status().holdArchive(Sessions.TIMEOUT);
-if (request.getStep() == BackupStep.BACKUP_ARCHIVE) { archiveThread.run(call, () -> archive.read(request));
-} else if (request.getStep() == BackupStep.BACKUP_BEGIN) {
+        if (request.getStep() == BackupStep.BACKUP_ARCHIVE) {
+            archiveThread.run(call, () -> archive.read(request));
+        } else if (request.getStep() == BackupStep.BACKUP_BEGIN) {
             // The snapshot then holds everything that was acknowledged before the request.
             partition.submitAfterReadBarrier(call, leader -> {
                 long timeMs = leader.nowMs();
@@ -131,8 +123,13 @@ if (request.getStep() == BackupStep.BACKUP_ARCHIVE) { archiveThread.run(call, ()
         return offsets.build();
     }
 
-/** The disk's thread is not interrupted, since that would close the log's files. */
-@Override
-public void close() { archiveThread.stop(true);
-if (thread.stop(false)) { exports.close(); imports.close(); } }
+    /** The disk's thread is not interrupted, since that would close the log's files. */
+    @Override
+    public void close() {
+        archiveThread.stop(true);
+        if (thread.stop(false)) {
+            exports.close();
+            imports.close();
+        }
+    }
 }

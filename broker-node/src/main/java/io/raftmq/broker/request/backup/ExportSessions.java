@@ -1,34 +1,32 @@
 package io.raftmq.broker.request.backup;
-import io.raftmq.broker.replica.archive.ChunkEntries;
-import io.raftmq.store.StateReader;
-import io.raftmq.meta.model.MetadataImage;
-import io.raftmq.broker.partition.query.Archive;
-import java.util.function.Supplier;
-import java.util.Objects;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.broker.partition.query.Archive;
+import io.raftmq.broker.replica.archive.ChunkEntries;
 import io.raftmq.broker.request.common.InvalidRequestException;
-import io.raftmq.client.wire.BackupEntry;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.BackupPartitionRequest;
 import io.raftmq.client.wire.proto.BackupPartitionResponse;
 import io.raftmq.client.wire.proto.BackupPoint;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
-import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.StateReader;
 import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.raft.ReplicaExport;
 import io.raftmq.store.raft.ReplicaPoint;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The steps of BACKUP_PARTITION. A backup delays trims only while it keeps reading and the disk has space. Not thread-safe. */
 final class ExportSessions {
     private static final int PIECE_BYTES = 1 << 20;
-private static final int PAGE_CHUNKS = 4_000;
+    private static final int PAGE_CHUNKS = 4_000;
     private static final BackupPartitionResponse LOST =
             BackupPartitionResponse.newBuilder().setLost(true).build();
 
@@ -38,12 +36,13 @@ private static final int PAGE_CHUNKS = 4_000;
     private record Session(RaftGroup replica, ReplicaExport export, long firstIndex) {}
 
     private final RaftStore store;
-private final Supplier<MetadataImage> image;
+    private final Supplier<MetadataImage> image;
     private final BooleanSupplier diskIsShort;
     private final Sessions<Key, Session> sessions;
 
     ExportSessions(RaftStore store, Supplier<MetadataImage> image, BooleanSupplier diskIsShort, LongSupplier nanos) {
-        this.store = store; this.image = image;
+        this.store = store;
+        this.image = image;
         this.diskIsShort = diskIsShort;
         this.sessions = new Sessions<>(nanos, session -> session.export().close());
     }
@@ -52,14 +51,15 @@ private final Supplier<MetadataImage> image;
         Key key = new Key(new GroupId(request.getTopicUid(), request.getPartition()), request.getSession());
         return switch (request.getStep()) {
             case BACKUP_BEGIN -> begin(key, request);
-case BACKUP_CHUNKS -> chunks(key, request.getIndex());
+            case BACKUP_CHUNKS -> chunks(key, request.getIndex());
             case BACKUP_STATE -> state(key, request.getOffset());
             case BACKUP_LOG -> log(key, request);
             case BACKUP_END -> {
                 sessions.end(key);
                 yield BackupPartitionResponse.getDefaultInstance();
             }
-            case BACKUP_ARCHIVE, BACKUP_STORE, UNRECOGNIZED -> throw new IllegalArgumentException("unknown backup step");
+            case BACKUP_ARCHIVE, BACKUP_STORE, UNRECOGNIZED ->
+                throw new IllegalArgumentException("unknown backup step");
         };
     }
 
@@ -78,10 +78,13 @@ case BACKUP_CHUNKS -> chunks(key, request.getIndex());
         Session session = open(key);
         hold(session, session.firstIndex());
         ReplicaPoint point = session.export().snapshot();
-boolean archived = !Archive.of(Objects.requireNonNull(session.export().state())).isEmpty();
-if (!request.getCopiesArchive() && (archived || isTiered(key.group()))) {
-sessions.end(key);
-throw new IllegalArgumentException("this backup tool would omit the archived messages of a tiered topic: use the raftmq command of the nodes' release"); }
+        boolean archived =
+                !Archive.of(Objects.requireNonNull(session.export().state())).isEmpty();
+        if (!request.getCopiesArchive() && (archived || isTiered(key.group()))) {
+            sessions.end(key);
+            throw new IllegalArgumentException(
+                    "this backup tool would omit the archived messages of a tiered topic: use the raftmq command of the nodes' release");
+        }
         return BackupPartitionResponse.newBuilder()
                 .setPoint(BackupPoint.newBuilder()
                         .setTopicUid(key.group().topicUid())
@@ -90,16 +93,31 @@ throw new IllegalArgumentException("this backup tool would omit the archived mes
                         .setPriorTerm(point.priorTerm())
                         .setAppliedIndex(point.appliedIndex())
                         .setAppliedTerm(point.appliedTerm()))
-                .setTerm(session.export().appliedTerm(request.getIndex())).setArchived(archived).build(); }
+                .setTerm(session.export().appliedTerm(request.getIndex()))
+                .setArchived(archived)
+                .build();
+    }
 
-private boolean isTiered(GroupId id) { return image.get().topic(id.topicUid()).filter(topic -> topic.config().localRetention().isOn()).isPresent(); }
+    private boolean isTiered(GroupId id) {
+        return image.get()
+                .topic(id.topicUid())
+                .filter(topic -> topic.config().localRetention().isOn())
+                .isPresent();
+    }
 
-private BackupPartitionResponse chunks(Key key, long fromIndex) {
-Session session = find(key);
-StateReader state = session == null ? null : session.export().state();
-if (session == null || state == null) { return LOST; }
-hold(session, session.firstIndex());
-return BackupPartitionResponse.newBuilder().addAllChunks(Archive.of(state).liveChunks(fromIndex, PAGE_CHUNKS).stream().map(ArchiveTransfers::describe).toList()).build(); }
+    private BackupPartitionResponse chunks(Key key, long fromIndex) {
+        Session session = find(key);
+        StateReader state = session == null ? null : session.export().state();
+        if (session == null || state == null) {
+            return LOST;
+        }
+        hold(session, session.firstIndex());
+        return BackupPartitionResponse.newBuilder()
+                .addAllChunks(Archive.of(state).liveChunks(fromIndex, PAGE_CHUNKS).stream()
+                        .map(ArchiveTransfers::describe)
+                        .toList())
+                .build();
+    }
 
     private BackupPartitionResponse state(Key key, long offset) {
         Session session = find(key);

@@ -178,9 +178,11 @@ final class ImportSessions {
     }
 
     /** Refuses a partition that is not being restored to this node. Any thread. */
-void requireRestoring(GroupId id, long term) { var unused = voters(id, term); }
+    void requireRestoring(GroupId id, long term) {
+        var unused = voters(id, term);
+    }
 
-private List<PeerAddress> voters(GroupId id, long term) {
+    private List<PeerAddress> voters(GroupId id, long term) {
         MetadataImage now = image.get();
         Topic topic = now.topic(id.topicUid()).orElse(null);
         if (topic == null) {

@@ -20,12 +20,15 @@ final class Sessions<K, V> {
 
     private final Map<K, Used<V>> open = new HashMap<>();
     private final int max;
-private final LongSupplier nanos;
+    private final LongSupplier nanos;
     private final Consumer<V> closer;
 
-    Sessions(LongSupplier nanos, Consumer<V> closer) { this(MAX, nanos, closer); }
+    Sessions(LongSupplier nanos, Consumer<V> closer) {
+        this(MAX, nanos, closer);
+    }
 
-Sessions(int max, LongSupplier nanos, Consumer<V> closer) { this.max = max;
+    Sessions(int max, LongSupplier nanos, Consumer<V> closer) {
+        this.max = max;
         this.nanos = nanos;
         this.closer = closer;
     }

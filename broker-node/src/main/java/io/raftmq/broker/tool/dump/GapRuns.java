@@ -4,10 +4,10 @@ package io.raftmq.broker.tool.dump;
 final class GapRuns implements AutoCloseable {
     static final String CORRUPT = "missing or corrupt";
 
-private final Output output;
+    private final Output output;
     private final String subject;
     private String reason = "";
-private long first;
+    private long first;
     private long last = -1;
 
     /** @param subject what the numbers are, as in "topic t partition 0: offsets" */
@@ -16,10 +16,15 @@ private long first;
         this.subject = subject;
     }
 
-    void add(long from, long to) { add(from, to, CORRUPT); }
+    void add(long from, long to) {
+        add(from, to, CORRUPT);
+    }
 
-/** @param why completes "offsets 1 to 2 are" */
-void add(long from, long to, String why) { if (last < 0 || from != last + 1 || !why.equals(reason)) { close(); reason = why;
+    /** @param why completes "offsets 1 to 2 are" */
+    void add(long from, long to, String why) {
+        if (last < 0 || from != last + 1 || !why.equals(reason)) {
+            close();
+            reason = why;
             first = from;
         }
         last = to;

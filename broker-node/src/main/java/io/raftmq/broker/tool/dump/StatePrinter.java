@@ -1,5 +1,4 @@
 package io.raftmq.broker.tool.dump;
-import io.raftmq.broker.replica.archive.TierStore;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.partition.PartitionMachine;
@@ -11,6 +10,7 @@ import io.raftmq.broker.partition.query.DeadLetterQueues;
 import io.raftmq.broker.partition.query.GroupBacklog;
 import io.raftmq.broker.partition.query.OwedMessages;
 import io.raftmq.broker.partition.query.PendingTimer;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.client.wire.MessageRecord;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -31,7 +31,7 @@ final class StatePrinter {
     private final Batches batches;
     private final Selection selection;
     private final Output output;
-private final String archived;
+    private final String archived;
     private final Set<ObjectNode> committedProgress;
     private final Map<String, Long> committedLetters = new HashMap<>();
 
@@ -48,7 +48,7 @@ private final String archived;
         this.batches = batches;
         this.selection = selection;
         this.output = output;
-archived = "archived in tier.store below " + TierStore.prefix(lines.id()) + ", and no longer in this directory";
+        archived = "archived in tier.store below " + TierStore.prefix(lines.id()) + ", and no longer in this directory";
         committedEnd = machine.endOffset();
         committedProgress = progress();
         machine.groups()
@@ -96,7 +96,12 @@ archived = "archived in tier.store below " + TierStore.prefix(lines.id()) + ", a
                         ? null
                         : read(machine.messages().located(entry), owed.offset() - entry.baseOffset());
                 if (entry == null || message == null) {
-                    missing.add(owed.offset(), owed.offset(), entry == null ? GapRuns.CORRUPT : whyUnreadable(machine.messages().located(entry)));
+                    missing.add(
+                            owed.offset(),
+                            owed.offset(),
+                            entry == null
+                                    ? GapRuns.CORRUPT
+                                    : whyUnreadable(machine.messages().located(entry)));
                 } else {
                     ObjectNode line = lines.queued(
                             LineType.MESSAGE,
@@ -200,7 +205,7 @@ archived = "archived in tier.store below " + TierStore.prefix(lines.id()) + ", a
 
     private void printDeadLetter(String group, DeadLetter letter, GapRuns missing) {
         QueueEntry located = machine.messages().located(DeadLetterQueues.entryOf(letter));
-MessageRecord message = read(located, 0);
+        MessageRecord message = read(located, 0);
         if (message == null) {
             missing.add(letter.offset(), letter.offset(), whyUnreadable(located));
             return;
@@ -241,9 +246,12 @@ MessageRecord message = read(located, 0);
     }
 
     private String whyUnreadable(QueueEntry located) {
-return located.raftIndex() < machine.archive().localFrom() && located.position() < QueueEntry.LOST_POSITION ? archived : GapRuns.CORRUPT; }
+        return located.raftIndex() < machine.archive().localFrom() && located.position() < QueueEntry.LOST_POSITION
+                ? archived
+                : GapRuns.CORRUPT;
+    }
 
-private @Nullable MessageRecord read(QueueEntry located, long number) {
+    private @Nullable MessageRecord read(QueueEntry located, long number) {
         return batches.message(
                 located.raftIndex(), located.position(), located.length(), located.firstSlot() + (int) number);
     }

@@ -1,85 +1,109 @@
 package io.raftmq.broker.tool.recovery;
-import io.raftmq.store.raft.LogGap;
+
+import io.raftmq.broker.partition.LoggedChunks;
+import io.raftmq.broker.partition.model.tier.Chunk;
+import io.raftmq.broker.partition.query.Archive;
+import io.raftmq.broker.replica.archive.ArchiveRepair;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.client.wire.BackupEntry;
+import io.raftmq.store.GroupId;
 import io.raftmq.store.Tombstone;
 import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.raft.LogGap;
 import io.raftmq.store.raft.StoppedStore;
-import io.raftmq.client.objectstore.BadBackupException;
-import io.raftmq.store.GroupId;
-import io.raftmq.broker.replica.archive.TierStore;
-import io.raftmq.broker.partition.LoggedChunks;
-import io.raftmq.broker.partition.query.Archive;
-import io.raftmq.broker.partition.model.tier.Chunk;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.nio.ByteBuffer;
-import java.io.IOException;
+import java.util.Optional;
 
 /** Reads the entries of a gap from the tier's store, so that a recovery does not give up what was uploaded. Not thread-safe. */
 final class ArchivedEntries {
-private static final Logger LOG = LoggerFactory.getLogger(ArchivedEntries.class);
-private static final int ENTRIES_AT_ONCE = 1_000;
-private static final int BYTES_AT_ONCE = 1 << 20;
+    private static final int ENTRIES_AT_ONCE = 1_000;
+    private static final int BYTES_AT_ONCE = 1 << 20;
 
-private final StoppedStore store;
-private final TierStore tier;
-private String loadedKey = "";
-private ByteBuffer loaded = ByteBuffer.allocate(0);
+    private final StoppedStore store;
+    private final TierStore tier;
+    private String loadedKey = "";
+    private ByteBuffer loaded = ByteBuffer.allocate(0);
 
-ArchivedEntries(StoppedStore store, TierStore tier) { this.store = store; this.tier = tier; }
+    ArchivedEntries(StoppedStore store, TierStore tier) {
+        this.store = store;
+        this.tier = tier;
+    }
 
-/** The first archived entries of the gap: consecutive, of one term, and about 1 MiB at most unless there is just one. */
-List<LogRecord> copiesFor(GroupId id, LogGap gap) {
-if (tier.isConfigured() && gap.first() <= gap.last() ) {
-for (Chunk chunk : chunksOf(id, gap)) {
-List<LogRecord> copies = select(entriesOf(id, chunk), gap);
-if (!copies.isEmpty()) { return copies; } } }
-return List.of(); }
+    /** The first archived entries of the gap: consecutive, of one term, and about 1 MiB at most unless there is just one. */
+    List<LogRecord> copiesFor(GroupId id, LogGap gap) {
+        if (tier.isConfigured() && gap.first() <= gap.last()) {
+            for (Chunk chunk : chunksOf(id, gap)) {
+                List<LogRecord> copies = select(entriesOf(id, chunk), gap);
+                if (!copies.isEmpty()) {
+                    return copies;
+                }
+            }
+        }
+        return List.of();
+    }
 
-/** After a crash, the newest chunks are named only by entries that the state has not applied. */
-static List<Chunk> unappliedChunks(StoppedStore store, GroupId id, long lastIndex) {
-List<Chunk> chunks = new ArrayList<>();
-store.unapplied(id, lastIndex, entry -> { if (!Tombstone.is(entry.payload())) { chunks.addAll(LoggedChunks.in(entry.payload())); } });
-return chunks; }
+    /** After a crash, the newest chunks are named only by entries that the state has not applied. */
+    static List<Chunk> unappliedChunks(StoppedStore store, GroupId id, long lastIndex) {
+        List<Chunk> chunks = new ArrayList<>();
+        store.unapplied(id, lastIndex, entry -> {
+            if (!Tombstone.is(entry.payload())) {
+                chunks.addAll(LoggedChunks.in(entry.payload()));
+            }
+        });
+        return chunks;
+    }
 
-private List<Chunk> chunksOf(GroupId id, LogGap gap) {
-Archive archive = Archive.of(store.state(id));
-List<Chunk> chunks = new ArrayList<>(archive.liveChunks(gap.first(), ENTRIES_AT_ONCE));
-if (gap.last() > archive.archivedTo()) {
-chunks.addAll(unappliedChunks(store, id, store.replica(id).lastIndex())); }
-chunks.removeIf(chunk -> chunk.lastIndex() < gap.first() || chunk.firstIndex() > gap.last());
-return chunks; }
+    private List<Chunk> chunksOf(GroupId id, LogGap gap) {
+        Archive archive = Archive.of(store.state(id));
+        List<Chunk> chunks = new ArrayList<>(archive.liveChunks(gap.first(), ENTRIES_AT_ONCE));
+        if (gap.last() > archive.archivedTo()) {
+            chunks.addAll(unappliedChunks(store, id, store.replica(id).lastIndex()));
+        }
+        chunks.removeIf(chunk -> chunk.lastIndex() < gap.first() || chunk.firstIndex() > gap.last());
+        return chunks;
+    }
 
-/** Empty if the object is missing or damaged. */
-private ByteBuffer entriesOf(GroupId id, Chunk chunk) {
-String key = TierStore.key(id, chunk);
-if (!key.equals(loadedKey)) {
-try {
-byte[] object = tier.objects().get(key, (int) chunk.size() + 1);
-loaded = TierStore.format(id, chunk).body(TierStore.describe(chunk), object, 0);
-} catch (BadBackupException e) {
-LOG.warn("the object {} in {} is missing or damaged, so it cannot repair the log", key, tier);
-loaded = ByteBuffer.allocate(0);
-} catch (IOException e) {
-throw new RecoveryException("corrupt log entries have a copy in " + key + ", which cannot be read: " + e.getMessage() + ". Repeat the command when the store is available, or without tier.store to give them up"); }
-loadedKey = key; }
-return loaded.duplicate(); }
+    /** Empty if the object is missing or damaged. */
+    private ByteBuffer entriesOf(GroupId id, Chunk chunk) {
+        String key = TierStore.key(id, chunk);
+        if (!key.equals(loadedKey)) {
+            try {
+                loaded = ArchiveRepair.entriesOf(tier, id, chunk, 0);
+            } catch (IOException e) {
+                throw new RecoveryException(
+                        "corrupt log entries have a copy in " + key + ", which cannot be read: " + e.getMessage()
+                                + ". Repeat the command when the store is available, or without tier.store to give them up");
+            }
+            loadedKey = key;
+        }
+        return loaded.duplicate();
+    }
 
-private static List<LogRecord> select(ByteBuffer entries, LogGap gap) {
-List<LogRecord> copies = new ArrayList<>();
-long bytes = 0;
-for (BackupEntry entry = BackupEntry.read(entries); entry != null && entry.index() <= gap.last() && copies.size() < ENTRIES_AT_ONCE; entry = BackupEntry.read(entries)) {
-boolean fills = fills(entry, gap);
-if (!copies.isEmpty() && (!fills || entry.term() != copies.get(0).term() || bytes + entry.payload().remaining() > BYTES_AT_ONCE)) { break; }
-if (fills) {
-bytes += entry.payload().remaining();
-LogRecord.Kind kind = entry.kind() == BackupEntry.DATA ? LogRecord.Kind.DATA : LogRecord.Kind.NO_OP;
-copies.add(new LogRecord(kind, entry.index(), entry.term(), entry.payload())); } }
-return copies; }
+    private static List<LogRecord> select(ByteBuffer entries, LogGap gap) {
+        List<LogRecord> copies = new ArrayList<>();
+        long bytes = 0;
+        for (BackupEntry entry = BackupEntry.read(entries);
+                entry != null && entry.index() <= gap.last() && copies.size() < ENTRIES_AT_ONCE;
+                entry = BackupEntry.read(entries)) {
+            Optional<LogRecord> copy = ArchiveRepair.record(entry).filter(record -> fits(record, gap));
+            if (!copies.isEmpty()
+                    && (copy.isEmpty()
+                            || entry.term() != copies.get(0).term()
+                            || bytes + entry.payload().remaining() > BYTES_AT_ONCE)) {
+                break;
+            }
+            if (copy.isPresent()) {
+                bytes += entry.payload().remaining();
+                copies.add(copy.get());
+            }
+        }
+        return copies;
+    }
 
-/** A chunk does not have the members of a configuration entry. */
-private static boolean fills(BackupEntry entry, LogGap gap) {
-return entry.index() >= gap.first() && entry.term() >= gap.minTerm() && entry.term() <= gap.maxTerm() && entry.kind() != BackupEntry.CONFIGURATION && !Tombstone.is(entry.payload()); }
+    private static boolean fits(LogRecord record, LogGap gap) {
+        return record.index() >= gap.first() && record.term() >= gap.minTerm() && record.term() <= gap.maxTerm();
+    }
 }

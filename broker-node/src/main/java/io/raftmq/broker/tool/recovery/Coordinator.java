@@ -92,8 +92,8 @@ public final class Coordinator {
             return new Proposal(interrupted.get(), Stage.INTERRUPTED);
         }
         repairGaps(false);
-repairGaps(true); // last, so that the store is needed only for what no survivor has
-completeBetterLogs(false);
+        repairGaps(true); // last, so that the store is needed only for what no survivor has
+        completeBetterLogs(false);
         SortedMap<Integer, RecoverySurvey> surveys = new TreeMap<>();
         statuses.forEach((node, status) -> surveys.put(node, status.getSurvey()));
         RecoverySurvey metadata = Planner.newestMetadata(surveys);
@@ -140,7 +140,9 @@ completeBetterLogs(false);
             RecoverySurvey survey = surveyOf(node);
             if ((fromArchive || !other.equals(node))
                     && survey.getClusterId().equals(surveyOf(other).getClusterId())) {
-                long copied = fromArchive ? GapRepair.copyArchived(donor, surveyOf(other), target, survey) : GapRepair.copy(donor, target, survey);
+                long copied = fromArchive
+                        ? GapRepair.copyArchived(donor, surveyOf(other), target, survey)
+                        : GapRepair.copy(donor, target, survey);
                 if (copied > 0) {
                     repaired += copied;
                     statuses.put(node, target.status());

@@ -1,7 +1,4 @@
 package io.raftmq.broker.tool.recovery;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.function.BiFunction;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.client.wire.proto.RecoveryCopy;
@@ -17,6 +14,9 @@ import io.raftmq.store.raft.LogGaps;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 
 /** Repairs the survivors' logs from each other, as running nodes would, so that a plan gives up only what none of them has. */
 final class GapRepair {
@@ -40,16 +40,26 @@ final class GapRepair {
     }
 
     /** The same from the tier's store, with the chunks that the donor's usable replicas know of. It may be the target itself. */
-static long copyArchived(Survivor donor, RecoverySurvey ofDonor, Survivor target, RecoverySurvey survey) {
-Set<GroupId> usable = ofDonor.getCopiesList().stream().filter(Copies::isUsable).map(copy -> new GroupId(copy.getTopicUid(), copy.getPartition())).filter(id -> !id.equals(GroupId.METADATA)).collect(Collectors.toSet());
-long copied = 0;
-for (RecoveryCopy copy : survey.getCopiesList()) {
-if (usable.contains(new GroupId(copy.getTopicUid(), copy.getPartition()))) {
-for (RecoveryGap gap : copy.getGapsList()) { copied += copy(donor, target, gap.toBuilder().setFromArchive(true).build()); } } }
-return copied; }
+    static long copyArchived(Survivor donor, RecoverySurvey ofDonor, Survivor target, RecoverySurvey survey) {
+        Set<GroupId> usable = ofDonor.getCopiesList().stream()
+                .filter(Copies::isUsable)
+                .map(copy -> new GroupId(copy.getTopicUid(), copy.getPartition()))
+                .filter(id -> !id.equals(GroupId.METADATA))
+                .collect(Collectors.toSet());
+        long copied = 0;
+        for (RecoveryCopy copy : survey.getCopiesList()) {
+            if (usable.contains(new GroupId(copy.getTopicUid(), copy.getPartition()))) {
+                for (RecoveryGap gap : copy.getGapsList()) {
+                    copied += copy(
+                            donor, target, gap.toBuilder().setFromArchive(true).build());
+                }
+            }
+        }
+        return copied;
+    }
 
-/**
- * Replaces the target's entries after {@code common} by the donor's, with tombstones for those that the donor cannot read.
+    /**
+     * Replaces the target's entries after {@code common} by the donor's, with tombstones for those that the donor cannot read.
      * Returns the number of entries copied.
      */
     static long copyTail(Survivor donor, RecoveryCopy log, Survivor target, long common) {

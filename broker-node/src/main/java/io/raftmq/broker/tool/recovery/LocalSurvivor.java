@@ -1,12 +1,12 @@
 package io.raftmq.broker.tool.recovery;
-import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.metrics.TierCounters;
-import io.raftmq.broker.replica.archive.TierStore;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.broker.cluster.identity.DataDirectory;
 import io.raftmq.broker.cluster.identity.IdentityException;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.metrics.TierCounters;
 import io.raftmq.broker.partition.PartitionJumps;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.client.wire.proto.RecoveryEntries;
 import io.raftmq.client.wire.proto.RecoveryGap;
 import io.raftmq.client.wire.proto.RecoveryGroup;
@@ -36,15 +36,21 @@ public final class LocalSurvivor implements Survivor {
     private final RecoveryFiles files;
     private final StoppedStore store;
     private final Runnable beforeWrite;
-private final ArchivedEntries archive;
+    private final ArchivedEntries archive;
 
     /** @param beforeWrite run before each change on disk; tests crash there */
-    public LocalSurvivor(BrokerConfig config, DataDirectory directory, RecoveryFiles files, StoppedStore store, Runnable beforeWrite) {
+    public LocalSurvivor(
+            BrokerConfig config,
+            DataDirectory directory,
+            RecoveryFiles files,
+            StoppedStore store,
+            Runnable beforeWrite) {
         this.directory = directory;
         this.files = files;
         this.store = store;
         this.beforeWrite = beforeWrite;
-this.archive = new ArchivedEntries(store, TierStore.open(config, new TierCounters(), () -> image().orElse(MetadataImage.EMPTY)));
+        this.archive = new ArchivedEntries(
+                store, TierStore.open(config, new TierCounters(), () -> image().orElse(MetadataImage.EMPTY)));
     }
 
     @Override

@@ -1,17 +1,14 @@
 package io.raftmq.broker.tool.recovery;
-import io.raftmq.meta.record.FeatureLevel;
-import io.raftmq.meta.model.Topic;
-import java.util.stream.Stream;
-import io.raftmq.meta.record.TopicValues;
-import io.raftmq.meta.model.TopicConfig;
-import io.raftmq.meta.model.LocalRetention;
 
 import io.raftmq.client.wire.proto.RecoveryGroup;
 import io.raftmq.client.wire.proto.RecoveryOutcome;
 import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.LocalRetention;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Replica;
+import io.raftmq.meta.model.Topic;
+import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.proto.ClusterFormed;
 import io.raftmq.meta.proto.GroupSubscribed;
 import io.raftmq.meta.proto.GroupValue;
@@ -23,8 +20,10 @@ import io.raftmq.meta.proto.PartitionTargeted;
 import io.raftmq.meta.proto.ReplicaValue;
 import io.raftmq.meta.proto.SubscriptionValue;
 import io.raftmq.meta.record.EntryCodec;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.GroupValues;
 import io.raftmq.meta.record.NodeValues;
+import io.raftmq.meta.record.TopicValues;
 import io.raftmq.meta.state.NumberJumps;
 import io.raftmq.store.GroupId;
 import java.nio.ByteBuffer;
@@ -34,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The entries that bring the metadata in line with a plan. Pure. */
 final class MetadataEntries {
@@ -100,17 +100,28 @@ final class MetadataEntries {
     }
 
     /** The metadata may have lost that a topic has an archive. Turning the tier on and off marks it, so that its objects are cleaned up. */
-private static List<MetaRecord> forgottenArchives(RecoveryPlan plan, MetadataImage image) {
-return plan.getGroupsList().stream().filter(RecoveryGroup::getArchived).map(RecoveryGroup::getTopicUid).distinct()
-.flatMap(uid -> image.topic(uid).stream()).filter(topic -> !topic.wasTiered())
-.flatMap(topic -> Stream.of(configured(topic, new LocalRetention(TopicConfig.UNLIMITED, Long.MAX_VALUE)), configured(topic, LocalRetention.OFF))).toList(); }
+    private static List<MetaRecord> forgottenArchives(RecoveryPlan plan, MetadataImage image) {
+        return plan.getGroupsList().stream()
+                .filter(RecoveryGroup::getArchived)
+                .map(RecoveryGroup::getTopicUid)
+                .distinct()
+                .flatMap(uid -> image.topic(uid).stream())
+                .filter(topic -> !topic.wasTiered())
+                .flatMap(topic -> Stream.of(
+                        configured(topic, new LocalRetention(TopicConfig.UNLIMITED, Long.MAX_VALUE)),
+                        configured(topic, LocalRetention.OFF)))
+                .toList();
+    }
 
-private static MetaRecord configured(Topic topic, LocalRetention retention) {
-MetaRecord.Builder record = MetaRecord.newBuilder();
-record.getTopicConfiguredBuilder().setUid(topic.uid()).setConfig(TopicValues.of(topic.config().withLocalRetention(retention)));
-return record.build(); }
+    private static MetaRecord configured(Topic topic, LocalRetention retention) {
+        MetaRecord.Builder record = MetaRecord.newBuilder();
+        record.getTopicConfiguredBuilder()
+                .setUid(topic.uid())
+                .setConfig(TopicValues.of(topic.config().withLocalRetention(retention)));
+        return record.build();
+    }
 
-private static List<MetaRecord> records(RecoveryPlan plan, MetadataImage image) {
+    private static List<MetaRecord> records(RecoveryPlan plan, MetadataImage image) {
         List<MetaRecord> records = new ArrayList<>(subscribersMissNothing(plan, image));
         ForgottenGroups.adopted(plan, image)
                 .forEach(group -> records.add(MetaRecord.newBuilder()
@@ -122,8 +133,10 @@ private static List<MetaRecord> records(RecoveryPlan plan, MetadataImage image) 
             raised.getFeatureLevelRaisedBuilder().setLevel(plan.getRaisedLevel());
             records.add(raised.build());
         }
-        if (Math.max(image.featureLevel(), plan.getRaisedLevel()) >= FeatureLevel.TIER) { records.addAll(forgottenArchives(plan, image)); }
-// Raft indexes and offsets are used again, so whatever is filed under the cluster's id must not be mixed with
+        if (Math.max(image.featureLevel(), plan.getRaisedLevel()) >= FeatureLevel.TIER) {
+            records.addAll(forgottenArchives(plan, image));
+        }
+        // Raft indexes and offsets are used again, so whatever is filed under the cluster's id must not be mixed with
         // the old.
         UUID id = UUID.nameUUIDFromBytes(plan.getClusterId().getBytes(StandardCharsets.UTF_8));
         records.add(MetaRecord.newBuilder()

@@ -170,7 +170,7 @@ final class Planner {
                 && isMajority(whole, log.getVotersList())
                 && (log.getOldVotersCount() == 0 || isMajority(whole, log.getOldVotersList()));
         group.setArchived(!found.nodes(RecoveryCopy::getArchived).isEmpty());
-if (log.hasLoss()) {
+        if (log.hasLoss()) {
             group.setLoss(log.getLoss());
         }
         for (int node : found.nodes(Copies::isUsable)) {

@@ -75,7 +75,9 @@ final class Surveys {
             partition.load(store.state(id));
             copy.setEndOffset(partition.endOffset()).setTimeMs(partition.groupTimeMs());
             copy.setRevivable(store.isRevivable(id));
-copy.setArchived(partition.archive().archivedTo() > 0 || !ArchivedEntries.unappliedChunks(store, id, copy.getLastIndex()).isEmpty());
+            copy.setArchived(partition.archive().archivedTo() > 0
+                    || !ArchivedEntries.unappliedChunks(store, id, copy.getLastIndex())
+                            .isEmpty());
             survey.addAllConsumers(ForgottenGroups.in(id.topicUid(), Losses.groups(store, id, copy.getLastIndex())));
         }
     }

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 
 /** Takes one backup: the partitions, then the metadata. The manifest is written last, and names the partitions that could not be read. */
 public final class BackupRun {
-private static final String TIER_MARKERS = "marker/";
+    private static final String TIER_MARKERS = "marker/";
 
     /** @param writtenBytes of the chunks that were not taken over from an earlier backup */
     public record Result(BackupManifest manifest, long writtenBytes) {}
@@ -48,8 +48,12 @@ private static final String TIER_MARKERS = "marker/";
         String clusterId = before.getCluster().getId();
         users(before, skipUsers); // a missing permission shows now, and not after hours
         try (StoreLock lock = StoreLock.acquire(store, StoreLock.CREATE, Clock.systemUTC())) {
-            if (before.getTopicsList().stream().anyMatch(BackupTopic::getWasTiered) && !store.list(TIER_MARKERS).isEmpty()) { warn.accept(store + " is also a tier.store: losing it would lose both the archived messages and their backup"); }
-Map<PartitionId, BackupPartition> newest = earlier(clusterId);
+            if (before.getTopicsList().stream().anyMatch(BackupTopic::getWasTiered)
+                    && !store.list(TIER_MARKERS).isEmpty()) {
+                warn.accept(store
+                        + " is also a tier.store: losing it would lose both the archived messages and their backup");
+            }
+            Map<PartitionId, BackupPartition> newest = earlier(clusterId);
             Map<PartitionId, BackupPartition> earlier = full ? Map.of() : newest;
             try (Unfinished unfinished = new Unfinished(store, clusterId, full, warn)) {
                 Map<PartitionId, BackupPartition> bases = new HashMap<>(earlier);

@@ -1,16 +1,16 @@
 package io.raftmq.client.cli.backup;
-import io.raftmq.client.objectstore.BadBackupException;
-import io.raftmq.client.objectstore.Sha256;
-import java.util.Arrays;
 
+import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.client.objectstore.Sha256;
 import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Clock;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -100,7 +100,8 @@ public final class Backups {
     }
 
     static List<BackupChunk> chunks(BackupPartition partition) {
-        return Stream.of(partition.getStateList(), partition.getLogList(), partition.getArchiveList()).flatMap(List::stream)
+        return Stream.of(partition.getStateList(), partition.getLogList(), partition.getArchiveList())
+                .flatMap(List::stream)
                 .toList();
     }
 
@@ -109,13 +110,28 @@ public final class Backups {
         renewLock();
         ChunkFormat format = new ChunkFormat(manifest.getCluster().getId(), partition.getPoint());
         String key = format.key(chunk);
-byte[] content = store.get(key, chunk.getSize() + 1);
-return chunk.getOriginCluster().isEmpty() ? format.body(chunk, content, partition.getPoint().getFirstIndex()) : archived(key, chunk, content); }
+        byte[] content = store.get(key, chunk.getSize() + 1);
+        return chunk.getOriginCluster().isEmpty()
+                ? format.body(chunk, content, partition.getPoint().getFirstIndex())
+                : archived(key, chunk, content);
+    }
 
-/** Its header may name an earlier cluster or topic, so only the hash is checked. */
-private static ByteBuffer archived(String key, BackupChunk chunk, byte @Nullable [] content) throws BadBackupException {
-if (content == null || !matches(chunk, content)) { throw new BadBackupException("chunk " + key, (content == null ? "is missing" : "is truncated or damaged: its SHA-256 is not the one in the manifest") + ". Later backups may reuse this chunk: take a new one with raftmq backup create --full"); }
-return ByteBuffer.wrap(content); }
+    /** Its header may name an earlier cluster or topic, so only the hash is checked. */
+    private static ByteBuffer archived(String key, BackupChunk chunk, byte @Nullable [] content)
+            throws BadBackupException {
+        if (content == null || !matches(chunk, content)) {
+            throw new BadBackupException(
+                    "chunk " + key,
+                    (content == null
+                                    ? "is missing"
+                                    : "is truncated or damaged: its SHA-256 is not the one in the manifest")
+                            + ". Later backups may reuse this chunk: take a new one with raftmq backup create --full");
+        }
+        return ByteBuffer.wrap(content);
+    }
 
-static boolean matches(BackupChunk chunk, byte[] content) { return Arrays.equals(Sha256.of(content, content.length), chunk.getSha256().toByteArray()); }
+    static boolean matches(BackupChunk chunk, byte[] content) {
+        return Arrays.equals(
+                Sha256.of(content, content.length), chunk.getSha256().toByteArray());
+    }
 }

@@ -41,7 +41,10 @@ final class InPlaceRestore {
 
     /** Changes nothing. Partitions that an earlier run has stopped are left to {@link #run}, which can start them again. */
     void check(BackupTopic existing) throws IOException {
-if (topic.archivedBytes() > 0 && !existing.getWasTiered()) { throw new IOException("the backup has archived messages, and topic " + existing.getName() + " is not tiered: first run raftmq topic alter with --local-retention, or add --as"); }
+        if (topic.archivedBytes() > 0 && !existing.getWasTiered()) {
+            throw new IOException("the backup has archived messages, and topic " + existing.getName()
+                    + " is not tiered: first run raftmq topic alter with --local-retention, or add --as");
+        }
         for (int number : plan.options().partitions()) {
             if (!existing.getRestoringPartitionsList().contains(number)) {
                 requireNothingToLose(step(number, RestorePartitionStep.RESTORE_INSPECT, 0));

@@ -57,11 +57,14 @@ final class ManifestFormat {
     }
 
     /** The lowest version that describes it, so that an older tool refuses only what it would misread. */
-private static int versionOf(BackupManifest manifest) {
-if (manifest.getPartitionsList().stream().anyMatch(partition -> partition.getArchiveCount() > 0)) { return 3; }
-return manifest.getGapsCount() == 0 ? 1 : 2; }
+    private static int versionOf(BackupManifest manifest) {
+        if (manifest.getPartitionsList().stream().anyMatch(partition -> partition.getArchiveCount() > 0)) {
+            return 3;
+        }
+        return manifest.getGapsCount() == 0 ? 1 : 2;
+    }
 
-static BackupManifest decode(String id, byte[] content) throws BadBackupException {
+    static BackupManifest decode(String id, byte[] content) throws BadBackupException {
         String name = "manifest " + PREFIX + id;
         BackupManifest manifest = parse(name, content);
         if (!manifest.getId().equals(id)) {
@@ -104,7 +107,11 @@ static BackupManifest decode(String id, byte[] content) throws BadBackupExceptio
             whole &= isValid(chunk) && chunk.getFirstIndex() == next && chunk.getLastIndex() >= next;
             next = chunk.getLastIndex() + 1;
         }
-        return whole && partition.getArchiveList().stream().allMatch(chunk -> isValid(chunk) && !chunk.getOriginCluster().isEmpty()) && next == point.getAppliedIndex() + 1
+        return whole
+                && partition.getArchiveList().stream()
+                        .allMatch(chunk ->
+                                isValid(chunk) && !chunk.getOriginCluster().isEmpty())
+                && next == point.getAppliedIndex() + 1
                 && partition.getStateList().stream().allMatch(chunk -> isValid(chunk) && chunk.getFirstIndex() == 0);
     }
 

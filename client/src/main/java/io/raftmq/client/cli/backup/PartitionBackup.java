@@ -1,5 +1,4 @@
 package io.raftmq.client.cli.backup;
-import java.nio.ByteBuffer;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.client.FailureCode;
@@ -18,6 +17,7 @@ import io.raftmq.client.wire.proto.BackupStep;
 import io.raftmq.client.wire.proto.BackupTopic;
 import io.raftmq.client.wire.proto.ClassicOffsets;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -149,8 +149,8 @@ final class PartitionBackup {
         private final ChunkFormat format;
         private final long session = ThreadLocalRandom.current().nextLong();
         private final Set<BackupChunk> stored = new HashSet<>();
-private final List<BackupChunk> archived = new ArrayList<>();
-private boolean hasArchive;
+        private final List<BackupChunk> archived = new ArrayList<>();
+        private boolean hasArchive;
 
         Copy(BackupTopic topic, int partition) {
             this.topic = topic;
@@ -179,7 +179,7 @@ private boolean hasArchive;
             BackupPartitionResponse begun =
                     call(request(BackupStep.BACKUP_BEGIN).setIndex(last.getLastIndex()));
             hasArchive = begun.getArchived();
-BackupPoint.Builder point = begun.getPoint().toBuilder();
+            BackupPoint.Builder point = begun.getPoint().toBuilder();
             boolean agrees = !known.isEmpty()
                     && begun.getTerm() == last.getLastTerm()
                     && last.getLastIndex() <= point.getAppliedIndex();
@@ -194,35 +194,57 @@ BackupPoint.Builder point = begun.getPoint().toBuilder();
         }
 
         /** The chunks that are stored already join the result at once, so that an unfinished backup remembers them. */
-boolean listArchive() throws IOException {
-archived.clear();
-for (boolean more = hasArchive; more; ) {
-long from = archived.isEmpty() ? 0 : archived.get(archived.size() - 1).getLastIndex() + 1;
-BackupPartitionResponse page = call(request(BackupStep.BACKUP_CHUNKS).setIndex(from));
-if (page.getLost()) { return false; }
-more = archived.addAll(page.getChunksList()); }
-archived.stream().filter(stored::contains).forEach(result::addArchive);
-return true; }
+        boolean listArchive() throws IOException {
+            archived.clear();
+            for (boolean more = hasArchive; more; ) {
+                long from = archived.isEmpty()
+                        ? 0
+                        : archived.get(archived.size() - 1).getLastIndex() + 1;
+                BackupPartitionResponse page =
+                        call(request(BackupStep.BACKUP_CHUNKS).setIndex(from));
+                if (page.getLost()) {
+                    return false;
+                }
+                more = archived.addAll(page.getChunksList());
+            }
+            archived.stream().filter(stored::contains).forEach(result::addArchive);
+            return true;
+        }
 
-/** Comes last and needs no snapshot, so a long history delays no local trim and survives leader changes. */
-boolean archive() throws IOException {
-List<BackupChunk> lacking = archived.stream().filter(chunk -> !stored.contains(chunk)).toList();
-if (!lacking.isEmpty()) { cluster.endQuietly(topic, request(BackupStep.BACKUP_END).build()); }
-for (BackupChunk chunk : lacking) { if (!copyArchived(chunk)) { return false; } }
-result.clearArchive().addAllArchive(archived);
-return true; }
+        /** Comes last and needs no snapshot, so a long history delays no local trim and survives leader changes. */
+        boolean archive() throws IOException {
+            List<BackupChunk> lacking =
+                    archived.stream().filter(chunk -> !stored.contains(chunk)).toList();
+            if (!lacking.isEmpty()) {
+                cluster.endQuietly(topic, request(BackupStep.BACKUP_END).build());
+            }
+            for (BackupChunk chunk : lacking) {
+                if (!copyArchived(chunk)) {
+                    return false;
+                }
+            }
+            result.clearArchive().addAllArchive(archived);
+            return true;
+        }
 
-private boolean copyArchived(BackupChunk chunk) throws IOException {
-ByteBuffer object = ByteBuffer.allocate(chunk.getSize());
-while (object.hasRemaining()) {
-BackupPartitionResponse piece = call(request(BackupStep.BACKUP_ARCHIVE).setChunk(chunk).setOffset(object.position()));
-if (piece.getLost()) { return false; }
-piece.getData().copyTo(object); }
-if (!Backups.matches(chunk, object.array())) { throw new IOException("chunk " + format.key(chunk) + " was damaged in transit: run the backup again"); }
-put(new ChunkFormat.Encoded(chunk, object.flip()), result::addArchive);
-return true; }
+        private boolean copyArchived(BackupChunk chunk) throws IOException {
+            ByteBuffer object = ByteBuffer.allocate(chunk.getSize());
+            while (object.hasRemaining()) {
+                BackupPartitionResponse piece =
+                        call(request(BackupStep.BACKUP_ARCHIVE).setChunk(chunk).setOffset(object.position()));
+                if (piece.getLost()) {
+                    return false;
+                }
+                piece.getData().copyTo(object);
+            }
+            if (!Backups.matches(chunk, object.array())) {
+                throw new IOException("chunk " + format.key(chunk) + " was damaged in transit: run the backup again");
+            }
+            put(new ChunkFormat.Encoded(chunk, object.flip()), result::addArchive);
+            return true;
+        }
 
-boolean state() throws IOException {
+        boolean state() throws IOException {
             ByteString pending = ByteString.EMPTY;
             for (long offset = 0; ; ) {
                 BackupPartitionResponse piece =
@@ -277,7 +299,8 @@ boolean state() throws IOException {
             return BackupPartitionRequest.newBuilder()
                     .setTopicUid(topic.getUid())
                     .setPartition(partition)
-                    .setSession(session).setCopiesArchive(true)
+                    .setSession(session)
+                    .setCopiesArchive(true)
                     .setStep(step);
         }
 

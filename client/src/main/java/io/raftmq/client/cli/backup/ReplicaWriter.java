@@ -25,14 +25,14 @@ final class ReplicaWriter {
     private final Backups backups;
     private final RestorePlan plan;
     private final Transfer transfer;
-private final ArchiveWriter archive;
+    private final ArchiveWriter archive;
 
     ReplicaWriter(BackupCalls cluster, Backups backups, RestorePlan plan, Transfer transfer) {
         this.cluster = cluster;
         this.backups = backups;
         this.plan = plan;
         this.transfer = transfer;
-this.archive = new ArchiveWriter(cluster, backups, plan, transfer);
+        this.archive = new ArchiveWriter(cluster, backups, plan, transfer);
     }
 
     /** The nodes on which an earlier run has not completed this partition. */
@@ -102,7 +102,8 @@ this.archive = new ArchiveWriter(cluster, backups, plan, transfer);
                     begin.setRewind(partition.getRewind());
                 }
             }
-            return archive.write(nodes.get(0), template, partition) && send(begin)
+            return archive.write(nodes.get(0), template, partition)
+                    && send(begin)
                     && chunks(BackupStep.BACKUP_LOG, partition, partition.getLogList())
                     && chunks(BackupStep.BACKUP_STATE, partition, partition.getStateList())
                     && send(request(BackupStep.BACKUP_END))

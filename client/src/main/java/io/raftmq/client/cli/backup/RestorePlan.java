@@ -1,8 +1,8 @@
 package io.raftmq.client.cli.backup;
-import io.raftmq.client.wire.proto.BackupChunk;
 
 import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.wire.proto.AlterUserRequest;
+import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
 import io.raftmq.client.wire.proto.BackupPoint;
@@ -40,11 +40,18 @@ public record RestorePlan(
      * @param partitions those that are not empty
      */
     public record Target(BackupTopic source, CreateTopicRequest create, List<BackupPartition> partitions) {
-        long archivedBytes() { return partitions.stream().flatMap(partition -> partition.getArchiveList().stream()).mapToLong(BackupChunk::getSize).sum(); }
+        long archivedBytes() {
+            return partitions.stream()
+                    .flatMap(partition -> partition.getArchiveList().stream())
+                    .mapToLong(BackupChunk::getSize)
+                    .sum();
+        }
 
-boolean isTiered() { return create.getSettings().getLocalRetentionMs() != 0 || archivedBytes() > 0; }
+        boolean isTiered() {
+            return create.getSettings().getLocalRetentionMs() != 0 || archivedBytes() > 0;
+        }
 
-/** By number. Empty partitions are written too, since they also have to skip numbers. */
+        /** By number. Empty partitions are written too, since they also have to skip numbers. */
         List<BackupPartition> withEmpty() {
             Map<PartitionId, BackupPartition> saved = PartitionId.index(partitions);
             return IntStream.range(0, source.getPartitions())

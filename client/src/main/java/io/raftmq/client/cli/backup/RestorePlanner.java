@@ -80,8 +80,8 @@ final class RestorePlanner {
         }
         checkGaps();
         checkExpiry();
-ArchiveWriter.requireStore(cluster, topics, false);
-RestoreRoom room = RestoreRoom.of(cluster);
+        ArchiveWriter.requireStore(cluster, topics, false);
+        RestoreRoom room = RestoreRoom.of(cluster);
         room.requireAnyPlacement(
                 topics.stream()
                         .filter(topic -> options.inPlace()
@@ -220,8 +220,11 @@ RestoreRoom room = RestoreRoom.of(cluster);
     }
 
     private void addNotes() {
-long archived = topics.stream().mapToLong(Target::archivedBytes).sum();
-if (archived > 0) { notes.add(Transfer.size(archived) + " of archived messages go to the cluster's tier.store, not to the nodes' disks"); }
+        long archived = topics.stream().mapToLong(Target::archivedBytes).sum();
+        if (archived > 0) {
+            notes.add(Transfer.size(archived)
+                    + " of archived messages go to the cluster's tier.store, not to the nodes' disks");
+        }
         if (!pausesDeadlines) {
             notes.add("below feature level " + LOSSLESS_LEVEL
                     + " the time since the backup counts: old messages, dead letters and open transactions"

@@ -52,7 +52,7 @@ public final class RestoreRun {
 
     private void restore() throws IOException {
         ArchiveWriter.requireStore(cluster, plan.topics(), true);
-if (plan.inPlace()) {
+        if (plan.inPlace()) {
             new InPlaceRestore(cluster, plan).run(writer, transfer);
             return;
         }
@@ -115,7 +115,8 @@ if (plan.inPlace()) {
         return cluster.restore(RestoreMetadataRequest.newBuilder()
                         .setName(topic.create().getName())
                         .setCreate(RestoreTopic.newBuilder()
-                                .setTopic(topic.create()).setArchived(topic.archivedBytes() > 0)
+                                .setTopic(topic.create())
+                                .setArchived(topic.archivedBytes() > 0)
                                 .setFirstPartitions(topic.source().getFirstPartitions())))
                 .getTopic();
     }
