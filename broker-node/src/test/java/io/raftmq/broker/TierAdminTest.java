@@ -107,7 +107,9 @@ class TierAdminTest {
             awaitPage("/metrics", "raftmq_tier_store_failing 1");
             awaitPage("/metrics", "raftmq_tier_upload_lag_bytes{topic=\"shown\"} " + bytes);
             awaitPage("/nodes/1", "cannot use the object store");
-            Nodes.await("the finding", () -> diagnosis(tier).contains("the store is down"));
+            Nodes.await(
+                    "the warning",
+                    () -> cli(0, "topic alter shown --local-retention 1ms").contains("cannot use the object store"));
             assertThat(cli(0, "topic describe shown"))
                     .containsPattern("total +" + bytes + " +0 +" + bytes)
                     .contains("the store is down")

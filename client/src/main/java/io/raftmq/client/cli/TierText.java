@@ -1,6 +1,9 @@
 package io.raftmq.client.cli;
 
+import io.raftmq.client.Admin;
 import io.raftmq.client.PartitionUsage;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.cli.support.Units;
@@ -8,7 +11,6 @@ import io.raftmq.client.ops.UsageTotals;
 import io.raftmq.client.wire.Printable;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 
 /** Describes a topic's tiered storage. The texts are empty for a topic without it. */
 final class TierText {
@@ -39,19 +41,26 @@ final class TierText {
                         : "\nthe object store fails: " + Printable.line(total.storeFailure()));
     }
 
-    /** A warning for a user who may expect the archive to outlive the retention. */
-    static Optional<String> shortRetention(TopicSettings given, TopicSettings now) {
+    /** Warns a user who has just given a local retention if it will not have the expected effect. */
+    static void warnAfterChange(RootCommand root, Admin admin, TopicSettings given, TopicDescription topic) {
+        TopicSettings now = topic.settings();
         if (now.localRetention() == null || (given.localRetention() == null && given.localRetentionBytes() == null)) {
-            return Optional.empty();
+            return;
         }
         Duration time = Objects.requireNonNull(now.retention());
         long bytes = Objects.requireNonNull(now.retentionBytes());
         boolean byTime = !time.isNegative() && time.compareTo(now.localRetention()) <= 0;
-        return byTime || (bytes > 0 && bytes <= Objects.requireNonNull(now.localRetentionBytes()))
-                ? Optional.of(
-                        "the retention does not exceed the local retention, and deletes archived messages too; raise "
-                                + (byTime ? "--retention" : "--retention-bytes") + " to keep more history")
-                : Optional.empty();
+        if (byTime || (bytes > 0 && bytes <= Objects.requireNonNull(now.localRetentionBytes()))) {
+            root.warn("the retention does not exceed the local retention, and deletes archived messages too; raise "
+                    + (byTime ? "--retention" : "--retention-bytes") + " to keep more history");
+        }
+        try {
+            admin.diagnose().findings().stream()
+                    .filter(finding -> finding.check().equals("tier-store"))
+                    .forEach(finding -> root.warn(Printable.line(finding.problem())));
+        } catch (RaftMqException e) {
+            root.warn("the topic was changed, but the object store could not be checked: " + e.getMessage());
+        }
     }
 
     private static void addRow(Table table, Object name, PartitionUsage.Tier tier) {

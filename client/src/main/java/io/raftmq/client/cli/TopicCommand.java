@@ -80,8 +80,7 @@ final class TopicCommand {
                 wanted = wanted.withReplicationFactor(replicas);
             }
             TopicOps.create(admin, name, partitions, wanted, ifNotExists)
-                    .flatMap(created -> TierText.shortRetention(settings(settings), created.settings()))
-                    .ifPresent(root::warn);
+                    .ifPresent(created -> TierText.warnAfterChange(root, admin, settings(settings), created));
             return Descriptions.topic(Leaders.await(admin, name, root.timeout()));
         });
     }
@@ -154,7 +153,7 @@ final class TopicCommand {
                             .orElse(0);
             TopicDescription topic = TopicOps.alter(client.admin(), name, partitions, settings(settings), replicas);
             root.print(Descriptions.topic(topic));
-            TierText.shortRetention(settings(settings), topic.settings()).ifPresent(root::warn);
+            TierText.warnAfterChange(root, client.admin(), settings(settings), topic);
             if (before > 0 && partitions > before) {
                 root.warn(
                         "partition keys and queue selectors now map to other partitions, so a key's new messages can overtake"
