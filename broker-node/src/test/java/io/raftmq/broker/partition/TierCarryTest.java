@@ -1,4 +1,5 @@
 package io.raftmq.broker.partition;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -133,7 +134,19 @@ class TierCarryTest {
     }
 
     @Test
-    void aCarryThatFailedIsPlannedAgain() {
+    void onlyStepsOverNeededBodiesAreRationed() {
+ timers(1_500);
+ fireAll();
+ timers(1_600);
+ archive(10);
+ p.leader.tier().decideKeepLocal(0, -1, p.now);
+ assertThat(p.leader.planCarry(1, 0, false, p.now).mostlyUnneeded()).isTrue();
+ p.commitAll();
+ assertThat(p.leader.planCarry(1, 0, false, p.now)).isEqualTo(new CarryPlan(List.of(), null, true, false));
+}
+
+@Test
+void aCarryThatFailedIsPlannedAgain() {
         timers(1);
         archive(10_000);
         tier.keepLocal(0, -1);

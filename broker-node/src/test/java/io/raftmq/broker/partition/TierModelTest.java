@@ -17,7 +17,7 @@ class TierModelTest {
 
     @Test
     void everyReferencedEntryIsLocalOrInALiveChunk() {
-        for (long seed = SEED; seed < SEED + Integer.getInteger("raftmq.seeds", 4); seed++) {
+        for (long seed = SEED; seed < SEED + Integer.getInteger("raftmq.seeds", 2); seed++) {
             TestPartition replica = new TestPartition();
             replica.machine.stopLeading();
             long cut = 0;

@@ -52,7 +52,9 @@ record BodyScan(
         return new BodyScan(needed, dead, next[0]);
     }
 
-    /** As many needed bodies as are carried at once; at least one if there is any. */
+    boolean isMostlyUnneeded() { return next != null && needed.size() < BODIES / 2; }
+
+/** As many needed bodies as are carried at once; at least one if there is any. */
     List<Body> firstNeeded() {
         List<Body> first = new ArrayList<>();
         long bytes = 0;

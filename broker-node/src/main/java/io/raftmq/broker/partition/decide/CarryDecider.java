@@ -53,7 +53,7 @@ final class CarryDecider {
             next = later.next();
         }
         ProposedEntry dropped = dead.isEmpty() ? null : pipeline.append(new DropBodies(dead), pipeline.time(nowMs));
-        return new CarryPlan(pays ? lowest.firstNeeded() : List.of(), dropped, next != null);
+        return new CarryPlan(pays ? lowest.firstNeeded() : List.of(), dropped, next != null, false);
     }
 
     private boolean pays(long logBytes, boolean pressed) {

@@ -73,7 +73,7 @@ final class ChunkCarry {
         ProposedEntry dropped = found.dead().isEmpty()
                 ? null
                 : pipeline.append(new HeldRecord.DropBodies(found.dead()), pipeline.time(nowMs));
-        return new CarryPlan(carried, dropped, current != null);
+        return new CarryPlan(carried, dropped, current != null, found.isMostlyUnneeded());
     }
 
     private void measure(Pass pass, List<Body> needed, boolean pressed) {

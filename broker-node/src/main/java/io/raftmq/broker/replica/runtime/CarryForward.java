@@ -60,7 +60,7 @@ final class CarryForward {
             if (plan.goOnAfter() != null) {
                 busy = true;
                 plan.goOnAfter().whenSettled(outcome -> goOn(leader, outcome, neededIndex, pressed));
-            } else if (plan.hasMore() && --looksLeft > 0) {
+            } else if (plan.hasMore() && (plan.mostlyUnneeded() || --looksLeft > 0)) {
                 busy = true;
                 whileLeading.accept(now -> goOn(leader, Outcome.APPLIED, neededIndex, pressed));
             } else if (!archived) {
