@@ -650,7 +650,7 @@ public enum Setting {
             1L << 40,
             "Bytes of a partition's log that must be reclaimable before messages that outlive their"
                     + " retention (such as delayed messages) are rewritten at the log's end so that the rest can"
-                    + " be deleted."),
+                    + " be deleted. Archived entries have no such minimum."),
     PARTITION_KEEP_DEPARTED(
             "partition.keep-departed",
             ValueKind.DURATION,

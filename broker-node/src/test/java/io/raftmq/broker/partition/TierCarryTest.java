@@ -1,11 +1,11 @@
 package io.raftmq.broker.partition;
-import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.decide.CarryPlan;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which bodies stay local, and which chunks they keep. */
@@ -135,18 +135,18 @@ class TierCarryTest {
 
     @Test
     void onlyStepsOverNeededBodiesAreRationed() {
- timers(1_500);
- fireAll();
- timers(1_600);
- archive(10);
- p.leader.tier().decideKeepLocal(0, -1, p.now);
- assertThat(p.leader.planCarry(1, 0, false, p.now).mostlyUnneeded()).isTrue();
- p.commitAll();
- assertThat(p.leader.planCarry(1, 0, false, p.now)).isEqualTo(new CarryPlan(List.of(), null, true, false));
-}
+        timers(1_500);
+        fireAll();
+        timers(1_600);
+        archive(10);
+        p.leader.tier().decideKeepLocal(0, -1, p.now);
+        assertThat(p.leader.planCarry(1, 0, false, p.now).mostlyUnneeded()).isTrue();
+        p.commitAll();
+        assertThat(p.leader.planCarry(1, 0, false, p.now)).isEqualTo(new CarryPlan(List.of(), null, true, false));
+    }
 
-@Test
-void aCarryThatFailedIsPlannedAgain() {
+    @Test
+    void aCarryThatFailedIsPlannedAgain() {
         timers(1);
         archive(10_000);
         tier.keepLocal(0, -1);

@@ -52,9 +52,11 @@ record BodyScan(
         return new BodyScan(needed, dead, next[0]);
     }
 
-    boolean isMostlyUnneeded() { return next != null && needed.size() < BODIES / 2; }
+    boolean isMostlyUnneeded() {
+        return next != null && needed.size() < BODIES / 2;
+    }
 
-/** As many needed bodies as are carried at once; at least one if there is any. */
+    /** As many needed bodies as are carried at once; at least one if there is any. */
     List<Body> firstNeeded() {
         List<Body> first = new ArrayList<>();
         long bytes = 0;
