@@ -1,5 +1,6 @@
 package io.raftmq.broker.replica.archive;
 
+import io.netty.buffer.ByteBuf;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.metrics.TierCounters;
 import io.raftmq.client.objectstore.ChunkFormat;
@@ -46,11 +47,10 @@ public final class ArchiveCache implements AutoCloseable {
     private static final int MAX_RANGE_BYTES = (4 << 20) - 64;
 
     private static final int MIN_RANGE_BYTES = 64 << 10;
-    private static final int HEAP_BYTES = 16 << 20;
+    private static final int MEMORY_BYTES = 64 << 20;
+    private static final int LARGE_RANGE_BYTES = 1 << 20;
     private static final int MAX_TABLE_RANGES = 65_536;
-    private static final int MAX_REPORTED = 1_024;
-    private static final long IN_USE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long UNREAD_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_REMEMBERED = 1_024;
     private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long DISKLESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -83,14 +83,16 @@ public final class ArchiveCache implements AutoCloseable {
 
     private final ChunkFetcher fetcher;
     private final CacheFiles files;
+    private final CacheBuffers buffers;
     private final CacheScheduler scheduler;
     private final TierCounters counters;
     private final CacheSpace disk;
-    private final CacheSpace heap;
+    private final CacheSpace memory;
     private final Map<ArchivedChunk, List<ChunkRange>> tables = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<RangeKey, Load> loads = new HashMap<>();
     private final Queue<Load> queue = new ArrayDeque<>();
     private final Set<ArchivedChunk> reported = new HashSet<>();
+    private final Set<RangeKey> wasInMemory = new HashSet<>();
     private final int maxTables;
     private int running;
     private long progressNanos;
@@ -107,11 +109,15 @@ public final class ArchiveCache implements AutoCloseable {
         this.files = new CacheFiles(directory);
         this.scheduler = scheduler;
         this.counters = counters;
-        this.disk = new CacheSpace(maxBytes, range -> {
+        this.disk = new CacheSpace(maxBytes, bytes -> bytes, range -> {
             counters.cacheBytes.addAndGet(-range.range.cachedBytes());
             files.evict(Objects.requireNonNull(range.file));
         });
-        this.heap = new CacheSpace(Math.min(maxBytes, HEAP_BYTES), range -> range.onHeap = null);
+        this.buffers = new CacheBuffers(rangeBytes);
+        this.memory = new CacheSpace(
+                Math.min(maxBytes, MEMORY_BYTES),
+                buffers::capacityFor,
+                range -> buffers.free(Objects.requireNonNull(range.buffer)));
         this.disklessUntilNanos = scheduler.nanoTime();
         files.deleteAll();
     }
@@ -125,7 +131,10 @@ public final class ArchiveCache implements AutoCloseable {
                 counters.cacheHits.increment();
             }
             range.usedNanos = scheduler.nanoTime();
-            range.wasRead = true;
+            if (!range.wasRead) {
+                range.wasRead = true;
+                memory.forEach(other -> other.passed |= other.isFollowedBy(range));
+            }
             endWait(range);
         }
         return range;
@@ -161,6 +170,7 @@ public final class ArchiveCache implements AutoCloseable {
         load.wantedNanos = scheduler.nanoTime();
         startQueued();
         if (load.failure != null && !load.failure.getArchiveUnavailable()) {
+            counters.damaged.add(chunk.key(), index, index);
             reportDamage(chunk, load.failure);
         }
         return load.failure;
@@ -168,10 +178,7 @@ public final class ArchiveCache implements AutoCloseable {
 
     /** Not done by the load itself: its chunk may have expired and been deleted meanwhile, and then nobody asks again. */
     private void reportDamage(ArchivedChunk chunk, Failure failure) {
-        if (reported.size() >= MAX_REPORTED) {
-            reported.clear();
-        }
-        if (reported.add(chunk)) {
+        if (remember(reported, chunk)) {
             counters.damagedObjects.increment();
             LOG.error("group {}: {}", chunk.group(), failure.getMessage());
         }
@@ -191,7 +198,7 @@ public final class ArchiveCache implements AutoCloseable {
                 && cached(key) == null) {
             long now = scheduler.nanoTime();
             Load load = new Load(key, index, now);
-            if (start(load, range -> now - range.usedNanos > (range.wasRead ? IN_USE_NANOS : UNREAD_NANOS))) {
+            if (start(load, range -> range.isIdle(now))) {
                 loads.put(key, load);
             }
         }
@@ -227,7 +234,7 @@ public final class ArchiveCache implements AutoCloseable {
         return scheduler;
     }
 
-    /** Deletes the files that are not in use, and keeps new ranges on the heap for the next ten seconds. */
+    /** Deletes the files that are not in use, and keeps new ranges in memory for the next ten seconds. */
     public void releaseDisk() {
         synchronized (this) {
             disklessUntilNanos = scheduler.nanoTime() + DISKLESS_NANOS;
@@ -237,15 +244,15 @@ public final class ArchiveCache implements AutoCloseable {
         files.deleteEvicted();
     }
 
-    /** Forgets all ranges and failures, and the read-ahead in flight. */
+    /** Forgets all ranges, failures and loads. */
     public void clear() {
         synchronized (this) {
             disk.removeIf(range -> true);
-            heap.removeIf(range -> true);
+            memory.removeIf(range -> true);
             tables.clear();
             outage = "";
-            loads.values().removeIf(load -> load.failure != null || load.listeners.isEmpty());
-            startQueued();
+            queue.clear();
+            List.copyOf(loads.values()).forEach(this::forget);
         }
         files.deleteEvicted();
     }
@@ -254,6 +261,8 @@ public final class ArchiveCache implements AutoCloseable {
     public void close() {
         synchronized (this) {
             closed = true;
+            buffers.close();
+            memory.removeIf(range -> true);
             loads.clear();
         }
         scheduler.close();
@@ -273,12 +282,12 @@ public final class ArchiveCache implements AutoCloseable {
         spaceOf(range).removeIf(range::equals);
     }
 
-    synchronized boolean isMostlyPinned() {
-        return disk.isMostlyPinned();
+    synchronized boolean isMostlyPinned(CachedRange range) {
+        return spaceOf(range).isMostlyPinned();
     }
 
     private CacheSpace spaceOf(CachedRange range) {
-        return range.file == null ? heap : disk;
+        return range.file == null ? memory : disk;
     }
 
     private RangeKey keyOf(ArchivedChunk chunk, long index) {
@@ -295,7 +304,7 @@ public final class ArchiveCache implements AutoCloseable {
 
     private @Nullable CachedRange cached(RangeKey key) {
         CachedRange range = disk.get(key);
-        return range != null ? range : heap.get(key);
+        return range != null ? range : memory.get(key);
     }
 
     private synchronized void endWait(CachedRange range) {
@@ -319,8 +328,8 @@ public final class ArchiveCache implements AutoCloseable {
 
     private boolean start(Load load, Predicate<CachedRange> evictable) {
         long now = scheduler.nanoTime();
-        CacheSpace space = now - disklessUntilNanos < 0 ? heap : disk;
-        if (closed || (load.bytes() > 0 && !space.reserve(load.bytes(), evictable))) {
+        CacheSpace space = closed ? null : reserve(load, evictable, now);
+        if (space == null) {
             return false;
         }
         if (running++ == 0) {
@@ -328,6 +337,25 @@ public final class ArchiveCache implements AutoCloseable {
         }
         scheduler.execute(() -> run(load, space));
         return true;
+    }
+
+    /** Writing a file costs more than the rest of a load, and most large ranges are read only once. */
+    private @Nullable CacheSpace reserve(Load load, Predicate<CachedRange> evictable, long now) {
+        if (load.bytes() >= LARGE_RANGE_BYTES
+                && !wasInMemory.contains(load.key)
+                && memory.reserve(load.bytes(), range -> range.isIdle(now))) {
+            remember(wasInMemory, load.key);
+            return memory;
+        }
+        CacheSpace space = now - disklessUntilNanos < 0 ? memory : disk;
+        return load.bytes() == 0 || space.reserve(load.bytes(), evictable) ? space : null;
+    }
+
+    private static <T> boolean remember(Set<T> set, T item) {
+        if (set.size() >= MAX_REMEMBERED) {
+            set.clear();
+        }
+        return set.add(item);
     }
 
     private void run(Load load, CacheSpace space) {
@@ -369,7 +397,8 @@ public final class ArchiveCache implements AutoCloseable {
     private void keep(Load load, ChunkRange range, ChunkFetcher.Content content, CacheSpace space) {
         try {
             Path file = space == disk ? files.write(content.bytes(), content.positions()) : null;
-            loaded(load, new CachedRange(this, load.key.chunk(), range, content, file, scheduler.nanoTime()));
+            ByteBuf buffer = space == memory ? buffers.copy(content.bytes(), content.positions()) : null;
+            loaded(load, new CachedRange(this, load.key.chunk(), range, content.lost(), file, buffer));
             files.deleteEvicted();
         } catch (IOException e) {
             LOG.warn("cannot write to the tier cache, so archived messages are read through memory: {}", e.toString());
@@ -383,12 +412,14 @@ public final class ArchiveCache implements AutoCloseable {
 
     private synchronized void loaded(Load load, CachedRange range) {
         outage = "";
+        counters.damaged.readIntact(range.chunk.key(), range.firstIndex(), range.lastIndex());
         counters.cacheBytes.addAndGet(range.file == null ? 0 : load.bytes());
         pin(range);
-        if (loads.remove(load.key, load)) {
+        boolean current = loads.remove(load.key, load);
+        if (current) {
             spaceOf(range).add(range);
         }
-        if (load.listeners.isEmpty() || closed) {
+        if (load.listeners.isEmpty() || !current) {
             unpin(range);
             return;
         }
@@ -399,7 +430,7 @@ public final class ArchiveCache implements AutoCloseable {
 
     private synchronized void failed(Load load, CacheSpace space, Throwable why) {
         space.cancel(load.bytes());
-        if (closed) {
+        if (loads.get(load.key) != load) {
             return;
         }
         counters.readFailures.increment();

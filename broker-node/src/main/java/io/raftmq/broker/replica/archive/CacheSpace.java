@@ -4,16 +4,18 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The ranges on disk, or those on the heap, within a byte limit. The least recently used are evicted first. Not thread-safe. */
+/** The ranges on disk, or those in memory, within a byte limit. The least recently used are evicted first. Not thread-safe. */
 final class CacheSpace {
     /** Limits the number of files, and the heap that describes them. */
     private static final int MAX_RANGES = 16_384;
 
     private final Map<RangeKey, CachedRange> ranges = new LinkedHashMap<>(16, 0.75f, true);
     private final long limit;
+    private final IntUnaryOperator cost;
     private final Consumer<CachedRange> evicted;
 
     /** Includes loads in flight. */
@@ -21,7 +23,9 @@ final class CacheSpace {
 
     private long pinned;
 
-    CacheSpace(long limit, Consumer<CachedRange> evicted) {
+    /** @param cost the space that a range of so many bytes takes */
+    CacheSpace(long limit, IntUnaryOperator cost, Consumer<CachedRange> evicted) {
+        this.cost = cost;
         this.limit = limit;
         this.evicted = evicted;
     }
@@ -34,7 +38,7 @@ final class CacheSpace {
     /** Makes space for a load. A range above the limit is admitted when it is the only one. */
     boolean reserve(int bytes, Predicate<CachedRange> evictable) {
         Iterator<CachedRange> oldestFirst = ranges.values().iterator();
-        while (used > 0 && (used + bytes > limit || ranges.size() >= MAX_RANGES)) {
+        while (used > 0 && (used + cost.applyAsInt(bytes) > limit || ranges.size() >= MAX_RANGES)) {
             if (!oldestFirst.hasNext()) {
                 return false;
             }
@@ -44,12 +48,12 @@ final class CacheSpace {
                 free(range);
             }
         }
-        used += bytes;
+        used += cost.applyAsInt(bytes);
         return true;
     }
 
     void cancel(int reservedBytes) {
-        used -= reservedBytes;
+        used -= cost.applyAsInt(reservedBytes);
     }
 
     /** Its space was reserved. */
@@ -59,17 +63,21 @@ final class CacheSpace {
 
     void pin(CachedRange range) {
         if (range.pins++ == 0) {
-            pinned += range.range.cachedBytes();
+            pinned += cost.applyAsInt(range.range.cachedBytes());
         }
     }
 
     void unpin(CachedRange range) {
         if (--range.pins == 0) {
-            pinned -= range.range.cachedBytes();
+            pinned -= cost.applyAsInt(range.range.cachedBytes());
             if (ranges.get(range.key()) != range) {
                 free(range);
             }
         }
+    }
+
+    void forEach(Consumer<CachedRange> action) {
+        ranges.values().forEach(action);
     }
 
     boolean isMostlyPinned() {
@@ -87,7 +95,7 @@ final class CacheSpace {
     }
 
     private void free(CachedRange range) {
-        used -= range.range.cachedBytes();
+        used -= cost.applyAsInt(range.range.cachedBytes());
         evicted.accept(range);
     }
 }

@@ -1,27 +1,33 @@
 package io.raftmq.broker.replica.archive;
 
+import io.netty.buffer.ByteBuf;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Verified entries of a chunk, in a file or on the heap. A range is not evicted while it is pinned. Thread-safe. */
+/** Verified entries of a chunk, in a file or in direct memory. A range is not evicted while it is pinned. Thread-safe. */
 public final class CachedRange {
+    private static final long IN_USE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long UNREAD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     final ArchiveCache cache;
     final ArchivedChunk chunk;
     final ChunkRange range;
     final @Nullable Path file;
+    final @Nullable ByteBuf buffer;
 
     final long loadedNanos;
     private final Set<Long> lost;
-
-    /** Cleared on eviction, because a timer may still refer to this range. */
-    ChunkFetcher.@Nullable Content onHeap;
 
     /** Guarded by the cache, like the following. */
     int pins;
 
     long usedNanos;
     boolean wasRead;
+
+    /** It is in memory, and its reader has gone on to the next range. */
+    boolean passed;
 
     /** Has an extra pin until its first read, so that another load cannot evict it before that. */
     boolean awaited;
@@ -30,17 +36,17 @@ public final class CachedRange {
             ArchiveCache cache,
             ArchivedChunk chunk,
             ChunkRange range,
-            ChunkFetcher.Content content,
+            Set<Long> lost,
             @Nullable Path file,
-            long nowNanos) {
+            @Nullable ByteBuf buffer) {
         this.cache = cache;
         this.chunk = chunk;
         this.range = range;
         this.file = file;
-        this.onHeap = file == null ? content : null;
-        this.lost = content.lost();
-        this.loadedNanos = nowNanos;
-        this.usedNanos = nowNanos;
+        this.buffer = buffer;
+        this.lost = lost;
+        this.loadedNanos = cache.scheduler().nanoTime();
+        this.usedNanos = loadedNanos;
     }
 
     public long firstIndex() {
@@ -56,10 +62,6 @@ public final class CachedRange {
         return lost;
     }
 
-    public boolean isOnHeap() {
-        return file == null;
-    }
-
     /** Adds a pin. The caller must have one already. */
     public CachedRange pin() {
         cache.pin(this);
@@ -73,6 +75,15 @@ public final class CachedRange {
     /** Reports that the cached copy is unreadable, so that the next read fetches the range again. */
     public void discard() {
         cache.discard(this);
+    }
+
+    boolean isFollowedBy(CachedRange next) {
+        return lastIndex() + 1 == next.firstIndex() && chunk.group().equals(next.chunk.group());
+    }
+
+    /** Whether evicting it is unlikely to cost a reader another load. */
+    boolean isIdle(long nowNanos) {
+        return passed || nowNanos - usedNanos > (wasRead ? IN_USE_NANOS : UNREAD_NANOS);
     }
 
     RangeKey key() {

@@ -2,14 +2,17 @@ package io.raftmq.broker.replica.archive;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.util.ReferenceCounted;
+import io.raftmq.broker.api.LentBuffer;
+import io.raftmq.broker.api.SliceRegion;
 import io.raftmq.client.wire.BackupEntry;
+import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,7 @@ public final class CachedRangeReader implements AutoCloseable {
 
     /** Whether more slices, which slow sockets hold for long, could leave other readers without cache space. */
     public boolean isSpaceScarce() {
-        return cached.cache.isMostlyPinned();
+        return cached.cache.isMostlyPinned(cached);
     }
 
     /** Whether the range was verified and written so recently that it can be sent unchecked, from the page cache. */
@@ -45,22 +48,22 @@ public final class CachedRangeReader implements AutoCloseable {
 
     /** Part of an entry's payload, valid until the next call. */
     public ByteBuffer read(long index, int offset, int length) throws IOException {
-        int start = locate(index, offset, length);
-        return cached.onHeap != null ? cached.onHeap.bytes().slice(start, length) : entries.read(start, length);
+        return entries.read(locate(index, offset, length), length);
     }
 
-    /** Part of an entry's payload, unless the range is on the heap. The caller closes it once, on any thread. */
-    public LogSlice slice(long index, int offset, int length) throws IOException {
-        LogSlice slice = new Slice(Objects.requireNonNull(channel), locate(index, offset, length), length, this);
+    /** Part of an entry's payload for a response, without a copy. */
+    public ReferenceCounted slice(long index, int offset, int length) throws IOException {
+        int start = locate(index, offset, length);
+        ReferenceCounted slice = channel == null
+                ? new LentBuffer(new Lent(entries.read(start, length), this))
+                : new SliceRegion(new Slice(channel, start, length, this), 0, length);
         users.incrementAndGet();
         return slice;
     }
 
     private int locate(long index, int offset, int length) throws IOException {
         int at = Integer.BYTES * Math.toIntExact(index - cached.firstIndex());
-        ByteBuffer bounds = cached.onHeap != null
-                ? cached.onHeap.positions().slice(at, 2 * Integer.BYTES)
-                : positions.read(cached.range.bytes() + at, 2 * Integer.BYTES);
+        ByteBuffer bounds = positions.read(cached.range.bytes() + at, 2 * Integer.BYTES);
         long start = Integer.toUnsignedLong(bounds.getInt(0)) + BackupEntry.HEADER_BYTES + offset;
         if (start + length > Math.min(bounds.getInt(Integer.BYTES), cached.range.bytes())) {
             throw new EOFException("entry " + index + " ends before the batch does");
@@ -90,6 +93,13 @@ public final class CachedRangeReader implements AutoCloseable {
         }
     }
 
+    private record Lent(ByteBuffer bytes, CachedRangeReader reader) implements LentPayload {
+        @Override
+        public void close() {
+            reader.leave();
+        }
+    }
+
     private record Slice(FileChannel channel, long position, int length, CachedRangeReader reader) implements LogSlice {
         @Override
         public void load(int offset, int bytes) {
@@ -113,6 +123,9 @@ public final class CachedRangeReader implements AutoCloseable {
         }
 
         ByteBuffer read(int from, int length) throws IOException {
+            if (cached.buffer != null) {
+                return cached.buffer.nioBuffer(from, length);
+            }
             ByteBuf bytes = buffer;
             if (bytes == null || from < start || from + length > start + bytes.writerIndex()) {
                 release();

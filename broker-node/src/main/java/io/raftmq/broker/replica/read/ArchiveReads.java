@@ -40,7 +40,7 @@ public final class ArchiveReads {
     /** So many batches of a lookup are loaded at a time. */
     public static final int HITS_AHEAD = 16;
 
-    private static final int RANGES_AHEAD = 3;
+    private static final int RANGES_AHEAD = 2;
 
     /** Stands for the index of a batch that has no bytes to load. */
     private static final long NO_ENTRY = Long.MAX_VALUE;

@@ -1,7 +1,6 @@
 package io.raftmq.broker.replica.read;
 
 import io.netty.util.ReferenceCounted;
-import io.raftmq.broker.api.SliceRegion;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.broker.replica.archive.CachedRange;
@@ -36,10 +35,6 @@ final class ArchivedBatches implements AutoCloseable {
         return ranges.isEmpty();
     }
 
-    boolean needsCopies() {
-        return ranges.hasAnyOnHeap();
-    }
-
     boolean contains(long raftIndex) {
         return ranges.find(raftIndex) != null;
     }
@@ -48,20 +43,19 @@ final class ArchivedBatches implements AutoCloseable {
         return rangeOf(raftIndex).lost().contains(raftIndex);
     }
 
-    /** A part of a response. Without {@code mayCopy} it takes no memory, unless the cache is on the heap. */
+    /** A part of a response. Without {@code mayCopy} it takes no memory besides the cache. */
     ReferenceCounted part(Parcel parcel, boolean mayCopy) {
         QueueEntry batch = parcel.batch();
         try {
             CachedRangeReader reader = readerOf(batch.raftIndex());
             boolean small = parcel.slots() != null || batch.length() < EntryParts.TRANSFER_FROM;
-            if (reader.range().isOnHeap() || (mayCopy && (small || reader.isSpaceScarce()))) {
+            if (mayCopy && (small || reader.isSpaceScarce())) {
                 return EntryParts.excerptOrCopy(parcel, read(batch));
             }
             if (!reader.isFresh()) {
                 read(batch);
             }
-            return new SliceRegion(
-                    reader.slice(batch.raftIndex(), batch.position(), batch.length()), 0, batch.length());
+            return reader.slice(batch.raftIndex(), batch.position(), batch.length());
         } catch (IOException e) {
             throw discard(batch.raftIndex(), e);
         }

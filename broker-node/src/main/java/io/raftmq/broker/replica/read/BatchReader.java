@@ -85,12 +85,6 @@ public final class BatchReader implements AutoCloseable {
             call.answer(header.apply(Payload.EMPTY));
             return;
         }
-        if (archived.needsCopies() && call.caller().isBehind()) {
-            archived.close();
-            unsent.run();
-            call.fail(Failures.noResponseMemory(0));
-            return;
-        }
         long bytes = 0;
         for (Parcel parcel : parcels) {
             bytes += parcel.batch().length();

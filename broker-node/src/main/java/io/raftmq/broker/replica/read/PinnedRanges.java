@@ -27,10 +27,6 @@ final class PinnedRanges {
         return byLastIndex.isEmpty();
     }
 
-    boolean hasAnyOnHeap() {
-        return !isEmpty() && byLastIndex.values().stream().anyMatch(CachedRange::isOnHeap);
-    }
-
     void release() {
         byLastIndex.values().forEach(CachedRange::unpin);
         byLastIndex.clear();

@@ -2,6 +2,7 @@ package io.raftmq.broker.replica.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.wire.BackupEntry;
 import io.raftmq.client.wire.ErrorCode;
@@ -12,8 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,11 @@ class ArchiveCacheTest {
         chunk = store(0, 60);
     }
 
+    @AfterEach
+    void close() {
+        cache.close();
+    }
+
     private ArchivedChunk store(int partition, int entries) {
         return node.store(
                 partition,
@@ -48,8 +54,7 @@ class ArchiveCacheTest {
 
     private static ByteBuffer payload(int index) {
         byte[] bytes = new byte[ENTRY_BYTES];
-        new Random(index).nextBytes(bytes);
-        return ByteBuffer.wrap(bytes);
+        return ByteBuffer.wrap(bytes).putInt(7, index).putInt(ENTRY_BYTES - 4, index);
     }
 
     private static void readAndUnpin(CachedRange range, int index) throws IOException {
@@ -136,6 +141,26 @@ class ArchiveCacheTest {
     }
 
     @Test
+    void largeRangesBecomeFilesOnlyWhenTheyAreLoadedAgain() throws IOException {
+        start(20 << 20);
+        ArchivedChunk large = store(1, 2_600);
+        CachedRange first = node.pinned(large, 1);
+        ByteBuf unsent;
+        try (CachedRangeReader reader = new CachedRangeReader(first)) {
+            unsent = (ByteBuf) reader.slice(1, 0, ENTRY_BYTES);
+        }
+        first.unpin();
+        for (int index = 1; index <= 2_600; index += 50) {
+            readAndUnpin(node.pinned(large, index), index);
+        }
+        assertThat(node.counters.cacheBytes).hasValue(0);
+        assertThat(unsent.nioBuffer()).as("its buffer was not reused").isEqualTo(payload(1));
+        unsent.release();
+        readAndUnpin(node.pinned(large, 200), 200);
+        assertThat(node.files()).hasSize(1);
+    }
+
+    @Test
     void anOutageIsRetriedAfterAPause() throws IOException {
         start(ONE_RANGE);
         node.down = true;
@@ -167,6 +192,7 @@ class ArchiveCacheTest {
                 Failure failure = attempt(victim, 1);
                 assertThat(failure.getCode()).isEqualTo(ErrorCode.DAMAGED_DATA.id());
                 assertThat(failure.getMessage()).contains(victim.key());
+                assertThat(node.counters.damaged.recent()).containsExactly(victim.key());
                 node.advance(ArchiveCache.RETRY_MS);
             }
             node.put(victim.key(), intact);
@@ -209,7 +235,7 @@ class ArchiveCacheTest {
         for (int index = 1; index <= 60; index++) {
             readAndUnpin(node.pinned(chunk, index), index);
         }
-        assertThat(cache.get(chunk, 1)).as("the heap is limited too").isNull();
+        assertThat(cache.get(chunk, 1)).as("memory is limited too").isNull();
     }
 
     @Test
