@@ -88,8 +88,8 @@ class TierCleanupTest {
                     ProduceRequest.newBuilder().setTopicUid(bulk.topicUid()).build();
             Nodes.await(
                     "the tiered topic is refused",
-                    () -> node.view().disk().roomBytes() < 3 * MIB
-                            && probe.ask(ApiKey.PRODUCE, request, new byte[100])
+                    () -> node.view().disk().roomBytes() < 8 * MIB
+                            && probe.ask(ApiKey.PRODUCE, request, new byte[2 * MIB])
                                     .failure()
                                     .getMessage()
                                     .contains("the object store is failing"));
@@ -188,9 +188,11 @@ class TierCleanupTest {
                 .singleElement()
                 .asString()
                 .contains(chunk.getFileName().toString(), "scrubbed/0", "SHA-256");
+assertThat(node.view().counters().tier().damaged.recent()).hasSize(1);
 
         Files.write(chunk, intact);
         assertThat(scrub()).isEmpty();
+assertThat(node.view().counters().tier().damaged.recent()).isEmpty();
 
         tier.failStore();
         assertThat(scrub()).singleElement().asString().contains("not all checked", "the store is down");

@@ -63,8 +63,9 @@ final class TierPressure {
 
     /** Whether tiered replicas lack room, so that trimmed entries should give their space back soon. */
     boolean needsCompaction() {
-        return !tiered.isEmpty()
-                && (!disks.own().isAmple() || disks.own().status().getTierSendBytes() == 0);
+        DiskStatus own = disks.own().status();
+return !tiered.isEmpty()
+                && (!disks.own().isAmple() || own.getTierSendBytes() < own.getTierShareBytes());
     }
 
     /** The bytes that can be freed without an upload. */

@@ -1,4 +1,6 @@
 package io.raftmq.broker.replica.tier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.raftmq.broker.metrics.TierCounters;
 import io.raftmq.broker.replica.archive.TierStore;
@@ -64,11 +66,13 @@ public final class ArchiveScrub implements ScrubStep, AutoCloseable {
             throws IOException, InterruptedException {
         GroupId id = leader.id();
         String name = image.get().topic(id.topicUid()).map(Topic::name).orElse("(deleted)") + "/" + id.partition();
-        Set<String> damaged = new HashSet<>();
+        Set<String> earlier = Stream.concat(suspects.stream(), counters.damaged.recent().stream()).filter(key -> key.startsWith(TierStore.prefix(id))).collect(Collectors.toSet());
+Set<String> damaged = new HashSet<>();
         BiConsumer<String, String> report = (key, problem) -> {
             if (!image.get().wasDeleted(id.topicUid())) {
                 damaged.add(key);
                 counters.damagedObjects.increment();
+counters.damaged.add(key, 0, Long.MAX_VALUE);
                 found.accept(new ScrubFinding(
                         "object " + key + " of " + name + " in " + tier + " " + problem
                                 + "; copy it back from a backup or an earlier version of the object",
@@ -76,8 +80,9 @@ public final class ArchiveScrub implements ScrubStep, AutoCloseable {
             }
         };
         try {
-            new ObjectCheck(leader, tier.objects(), pace, report).run(suspects, ThreadLocalRandom.current());
-            suspects.removeIf(key -> key.startsWith(TierStore.prefix(id)));
+            new ObjectCheck(leader, tier.objects(), pace, report).run(earlier, ThreadLocalRandom.current());
+            suspects.removeAll(earlier);
+earlier.stream().filter(key -> !damaged.contains(key)).forEach(key -> counters.damaged.readIntact(key, 0, Long.MAX_VALUE));
         } catch (ArchiveLeader.Unavailable e) {
             if (!image.get().wasDeleted(id.topicUid())) {
                 found.accept(new ScrubFinding(
