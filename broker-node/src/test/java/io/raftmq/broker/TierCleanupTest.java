@@ -80,7 +80,7 @@ class TierCleanupTest {
         send("plain", 3, MIB);
         tier.failStore();
         CompletableFuture<Void> sent =
-                CompletableFuture.runAsync(() -> send("bulk", 130, MIB), task -> new Thread(task).start());
+                CompletableFuture.runAsync(() -> send("bulk", 105, MIB), task -> new Thread(task).start());
 
         try (WireProbe probe = new WireProbe(node.clientPort())) {
             // Not a valid batch, so it is never stored.
@@ -100,7 +100,7 @@ class TierCleanupTest {
         sent.get();
 
         assertThat(offsets(plain)).containsExactly(0L, 4L);
-        assertThat(offsets(bulk)).containsExactly(0L, 130L);
+        assertThat(offsets(bulk)).containsExactly(0L, 105L);
         admin.deleteTopic("bulk");
     }
 
@@ -116,6 +116,9 @@ class TierCleanupTest {
         send("unarchived", 3, 100);
         send("kept", 3, MIB);
         send("untiered", 17, MIB);
+        long cached = archived("cached").topicUid();
+        tier.awaitArchived("cached");
+        assertThat(tier.cluster().fetchAll(cached)).hasSize(1);
 
         admin.alterSettings(new SettingsChange(1, Map.of("disk.trim.percent", "1"), Set.of(), true));
         try {
@@ -123,6 +126,9 @@ class TierCleanupTest {
             Nodes.await(
                     "local copies are freed",
                     () -> tier.onLeader(kept, machine -> machine.archive().localBytes() < 3 * MIB));
+            Nodes.await(
+                    "the read cache is empty",
+                    () -> node.view().counters().tier().cacheBytes.get() == 0);
             send("unarchived", 1, 100);
         } finally {
             admin.alterSettings(new SettingsChange(1, Map.of(), Set.of("disk.trim.percent"), true));
@@ -188,11 +194,11 @@ class TierCleanupTest {
                 .singleElement()
                 .asString()
                 .contains(chunk.getFileName().toString(), "scrubbed/0", "SHA-256");
-assertThat(node.view().counters().tier().damaged.recent()).hasSize(1);
+        assertThat(node.view().counters().tier().damaged.recent()).hasSize(1);
 
         Files.write(chunk, intact);
         assertThat(scrub()).isEmpty();
-assertThat(node.view().counters().tier().damaged.recent()).isEmpty();
+        assertThat(node.view().counters().tier().damaged.recent()).isEmpty();
 
         tier.failStore();
         assertThat(scrub()).singleElement().asString().contains("not all checked", "the store is down");

@@ -148,6 +148,7 @@ public final class DiskPressure implements AutoCloseable {
         List<ReplicaSize> sizes =
                 replicaSizes(stats); // first: a replica that is erased meanwhile must not count as staying
         disk.look();
+        tiered.releaseCache();
         DiskStatus.Builder status = DiskStatus.newBuilder();
         DiskWatch.Reading reading = tiered.plan(now, disk.reading(), status);
         // Without room even for an erasure, no replica that is given up would help; moving them all away still does.

@@ -1,5 +1,6 @@
 package io.raftmq.broker.replica.disk;
 
+import io.raftmq.broker.replica.archive.ArchiveCache;
 import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.broker.replica.runtime.LocalTrim;
@@ -44,6 +45,15 @@ final class TierPressure {
         planner = new TrimPlanner(store.logSpace()::bytesOf, store::endsOfOldest, System.nanoTime());
     }
 
+    /** Deletes the read cache's files before they can cost messages, and measures again. */
+    void releaseCache() {
+        ArchiveCache cache = tier.cache();
+        if (cache != null && disk.isFileSystemTight()) {
+            cache.releaseDisk();
+            disk.look();
+        }
+    }
+
     /** Adds this node's requests to its status. Returns the reading, reduced to what other topics have to free. */
     DiskWatch.Reading plan(MetadataImage image, DiskWatch.Reading reading, DiskStatus.Builder status) {
         if (!tier.isConfigured()) {
@@ -64,8 +74,7 @@ final class TierPressure {
     /** Whether tiered replicas lack room, so that trimmed entries should give their space back soon. */
     boolean needsCompaction() {
         DiskStatus own = disks.own().status();
-return !tiered.isEmpty()
-                && (!disks.own().isAmple() || own.getTierSendBytes() < own.getTierShareBytes());
+        return !tiered.isEmpty() && (!disks.own().isAmple() || own.getTierSendBytes() < own.getTierShareBytes());
     }
 
     /** The bytes that can be freed without an upload. */

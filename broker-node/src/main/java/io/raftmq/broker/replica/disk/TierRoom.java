@@ -29,10 +29,13 @@ final class TierRoom {
 
     /** The archived bytes to free. Close to the threshold that is all of them, since the oldest may be pinned. */
     long toFree(DiskWatch.Reading disk, long capacity) {
-        long room = disk.headroom() + disk.reclaimable();
+
         // A small log grows in steps that exceed the percentage.
-        long margin = Math.max(capacity / 100 * FREE_PERCENT, Math.min(2 * segmentBytes, capacity / 3));
-        return room < shares(capacity) ? Long.MAX_VALUE : Math.max(0, margin - room);
+        long margin = Math.max(capacity / 100 * FREE_PERCENT, Math.min(3 * segmentBytes, capacity / 2));
+        // What a compaction could gain does not count: it would rewrite archived entries that can simply go.
+        return disk.headroom() + disk.reclaimable() < shares(capacity)
+                ? Long.MAX_VALUE
+                : Math.max(0, margin - disk.headroom());
     }
 
     /** The unarchived bytes that each replica may always have. */

@@ -181,6 +181,12 @@ public final class DiskWatch {
         return settings.segmentBytes();
     }
 
+    /** Whether the file system itself is near the trim threshold or above it, whatever the log's own limit. */
+    public synchronized boolean isFileSystemTight() {
+        return latest != null
+                && percent(latest.diskTotal() - latest.diskFree(), latest.diskTotal()) >= trimPercent - TIGHT_PERCENT;
+    }
+
     /** Percent in use. */
     public int usedPercent() {
         return reading.usedPercent();

@@ -1,6 +1,4 @@
 package io.raftmq.broker.replica.tier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import io.raftmq.broker.metrics.TierCounters;
 import io.raftmq.broker.replica.archive.TierStore;
@@ -19,6 +17,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The scrub's check of the archived objects of the partitions that are led here. */
@@ -66,13 +66,15 @@ public final class ArchiveScrub implements ScrubStep, AutoCloseable {
             throws IOException, InterruptedException {
         GroupId id = leader.id();
         String name = image.get().topic(id.topicUid()).map(Topic::name).orElse("(deleted)") + "/" + id.partition();
-        Set<String> earlier = Stream.concat(suspects.stream(), counters.damaged.recent().stream()).filter(key -> key.startsWith(TierStore.prefix(id))).collect(Collectors.toSet());
-Set<String> damaged = new HashSet<>();
+        Set<String> earlier = Stream.concat(suspects.stream(), counters.damaged.recent().stream())
+                .filter(key -> key.startsWith(TierStore.prefix(id)))
+                .collect(Collectors.toSet());
+        Set<String> damaged = new HashSet<>();
         BiConsumer<String, String> report = (key, problem) -> {
             if (!image.get().wasDeleted(id.topicUid())) {
                 damaged.add(key);
                 counters.damagedObjects.increment();
-counters.damaged.add(key, 0, Long.MAX_VALUE);
+                counters.damaged.add(key, 0, Long.MAX_VALUE);
                 found.accept(new ScrubFinding(
                         "object " + key + " of " + name + " in " + tier + " " + problem
                                 + "; copy it back from a backup or an earlier version of the object",
@@ -82,7 +84,9 @@ counters.damaged.add(key, 0, Long.MAX_VALUE);
         try {
             new ObjectCheck(leader, tier.objects(), pace, report).run(earlier, ThreadLocalRandom.current());
             suspects.removeAll(earlier);
-earlier.stream().filter(key -> !damaged.contains(key)).forEach(key -> counters.damaged.readIntact(key, 0, Long.MAX_VALUE));
+            earlier.stream()
+                    .filter(key -> !damaged.contains(key))
+                    .forEach(key -> counters.damaged.readIntact(key, 0, Long.MAX_VALUE));
         } catch (ArchiveLeader.Unavailable e) {
             if (!image.get().wasDeleted(id.topicUid())) {
                 found.accept(new ScrubFinding(

@@ -24,9 +24,9 @@ class TierRoomTest {
     @Test
     void archivedBytesAreFreedBeforeTheNodeIsShort() {
         assertThat(room.toFree(disk(100, 0), CAPACITY)).isZero();
-        assertThat(room.toFree(disk(60, 15), CAPACITY)).isEqualTo(25);
+        assertThat(room.toFree(disk(60, 15), CAPACITY)).isEqualTo(40);
         assertThat(room.toFree(disk(29, 0), CAPACITY)).isEqualTo(Long.MAX_VALUE);
-        assertThat(new TierRoom(125).toFree(disk(200, 0), CAPACITY)).isEqualTo(50);
+        assertThat(new TierRoom(125).toFree(disk(325, 0), CAPACITY)).isEqualTo(50);
     }
 
     @Test
