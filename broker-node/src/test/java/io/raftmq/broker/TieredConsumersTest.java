@@ -103,6 +103,28 @@ class TieredConsumersTest {
     }
 
     @Test
+    void aConsumersOtherTopicFlowsDuringAnOutage() throws Exception {
+        send("old");
+        archive();
+        String other = topic + "other";
+        tier.createTopic(other, 1);
+        tier.failStore();
+        try (SimpleConsumer consumer = tier.client()
+                .simpleConsumer(SimpleConsumerOptions.builder(topic)
+                        .subscribe(topic)
+                        .subscribe(other)
+                        .startFrom(StartFrom.earliest())
+                        .build())) {
+            awaitOutage(consumer);
+            producer.send(Message.builder(other).body("new").build());
+            expect(consumer, "new", 1);
+
+            tier.restoreStore();
+            expect(consumer, "old", 1);
+        }
+    }
+
+    @Test
     void aHungStoreGivesEmptyResponses() throws Exception {
         send("old");
         archive();
