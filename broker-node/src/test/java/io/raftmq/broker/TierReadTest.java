@@ -20,6 +20,7 @@ import io.raftmq.client.StartFrom;
 import io.raftmq.client.StreamConsumer;
 import io.raftmq.client.StreamConsumerOptions;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.TopicSettings;
 import io.raftmq.client.cli.RaftMqCli;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.FetchRequest;
@@ -205,6 +206,30 @@ class TierReadTest {
             for (int offset = 0; offset < COUNT; offset += 3) {
                 assertThat(probe.read().failure().getArchiveUnavailable()).isTrue();
             }
+        }
+    }
+
+    @Test
+    void anEntryThatWasGivenUpBeforeItsUploadIsSkipped(@TempDir Path dir) throws Exception {
+        try (TierCluster own = TierCluster.start(dir, 1)) {
+            TestCluster cluster = own.cluster();
+            own.createTopic("orders", 1, TopicSettings.defaults());
+            try (Orders before = Orders.at(cluster.node(1))) {
+                before.send("orders", 0, 3);
+            }
+            cluster.stop(1);
+            LogDamage.flipAByteOf("orders#1.", cluster.directory(1).resolve("store/log"));
+            cluster.start(1);
+            assertThat(Orders.command(cluster.node(1), 0, "node scrub --rate 1GiB --accept-loss"))
+                    .contains("GIVEN UP");
+            Orders.command(cluster.node(1), 0, "topic alter orders --local-retention 1ms");
+            own.awaitArchived("orders");
+            try (Orders after = Orders.at(cluster.node(1))) {
+                assertThat(after.pull("orders", 2)).containsExactly(0, 2);
+                assertThat(after.receive("orders", 2)).containsExactly(0, 2);
+            }
+            assertThat(cluster.node(1).view().counters().tier().readRequests.sum())
+                    .isPositive();
         }
     }
 
