@@ -203,6 +203,11 @@ public final class TierCluster implements AutoCloseable {
         }
 
         @Override
+        public void put(String key, byte[] buffer, int length) throws IOException {
+            reach().put(key, buffer, length);
+        }
+
+        @Override
         public byte @Nullable [] get(String key, long offset, int limit) throws IOException {
             if (TierStore.firstIndexOf(key) >= 0) {
                 reads.incrementAndGet();

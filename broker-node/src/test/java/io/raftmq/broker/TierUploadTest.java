@@ -51,13 +51,16 @@ class TierUploadTest {
     }
 
     @AfterEach
-    void restore() {
+    void restore() throws Exception {
         tier.restoreStore();
+        Nodes.await(
+                "the store is back",
+                () -> tier.nodes().stream().allMatch(node -> node.view().tier().isAvailable()));
     }
 
     @Test
     void sendsGoOnWhileTheStoreHangsAndChunksThenFollowWithoutGaps() throws Exception {
-        GroupId id = new GroupId(tier.createTopic("slow", 1, FOR_A_DAY), 0);
+        GroupId id = new GroupId(tier.createTopic("slow", 1, FOR_A_DAY.withReplicationFactor(1)), 0);
         tier.blockStore();
         send("slow", 20, 20_000);
         send("slow", 1, 200_000);
@@ -116,6 +119,23 @@ class TierUploadTest {
         tier.awaitArchived("clock");
         assertThat(chunks(idle)).isNotEmpty().isEqualTo(before);
         assertThat(chunks(off)).isEmpty();
+    }
+
+    @Test
+    void aPendingTimerDoesNotHoldTheLogOrCauseEndlessUploads() throws Exception {
+        GroupId id = new GroupId(tier.createTopic("timer", 1), 0);
+        byte[] body = new byte[100_000];
+        new Random(2).nextBytes(body);
+        producer.send(
+                Message.builder("timer").body(body).delay(Duration.ofHours(5)).build());
+        send("timer", 1, 300_000);
+        tier.awaitArchived("timer");
+        tier.createTopic("ticks", 1);
+        for (int i = 0; i < 2; i++) {
+            send("ticks", 1, 10);
+            tier.awaitArchived("ticks");
+        }
+        assertThat(figure(id, Archive::archivedBytes)).isBetween(400_000L, 650_000L);
     }
 
     @Test

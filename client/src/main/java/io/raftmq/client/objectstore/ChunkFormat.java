@@ -7,6 +7,8 @@ import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupPoint;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -25,6 +27,11 @@ public final class ChunkFormat {
     private static final int VERSION = 1;
     private static final int STATE = 1;
     static final int LOG = 2;
+
+    /** The layout of {@link #LOG}, but its hash covers payloads only through their CRCs: hashing them would take most of an upload's CPU time. */
+    static final int ARCHIVE = 3;
+
+    private static final int KIND_AT = 12;
     private static final int OWNER_AT = 16;
     private static final int OWNER_BYTES = 28;
     public static final int HEADER_BYTES = 56;
@@ -77,7 +84,7 @@ public final class ChunkFormat {
         ChunkWriter writer = new ChunkWriter(
                 HEADER_BYTES + entries.stream().mapToInt(ChunkFormat::size).sum());
         entries.forEach(writer::add);
-        return writer.finish(this);
+        return writer.finish(this, LOG);
     }
 
     /** Where the table of offsets begins in a chunk of {@code count} entries. It ends with the chunk. */
@@ -108,9 +115,48 @@ public final class ChunkFormat {
 
     /** Whether the bytes begin with the header of this partition's chunk of those entries. */
     public boolean hasLogHeader(byte[] start, long firstIndex, int count) {
-        return header(ByteBuffer.allocate(HEADER_BYTES), LOG, firstIndex, count)
+        return header(
+                        ByteBuffer.allocate(HEADER_BYTES),
+                        isArchive(ByteBuffer.wrap(start)) ? ARCHIVE : LOG,
+                        firstIndex,
+                        count)
                 .flip()
                 .equals(ByteBuffer.wrap(start, 0, Math.min(start.length, HEADER_BYTES)));
+    }
+
+    /** Checks every byte of a chunk against its recorded hash. */
+    public static boolean matches(byte[] content, byte[] sha256) {
+        try {
+            return Arrays.equals(hash(ByteBuffer.wrap(content), true), sha256);
+        } catch (MalformedException corruptEntry) {
+            return false;
+        }
+    }
+
+    private static byte[] hash(ByteBuffer chunk, boolean checkEntries) {
+        if (!isArchive(chunk)) {
+            return Sha256.of(chunk.array(), chunk.limit());
+        }
+        MessageDigest digest = Sha256.digest();
+        digest.update(chunk.array(), 0, HEADER_BYTES);
+        int at = HEADER_BYTES;
+        for (int left = chunk.getInt(HEADER_BYTES - Integer.BYTES); left > 0; left--) {
+            if (checkEntries && BackupEntry.read(chunk.position(at)) == null) {
+                throw new MalformedException("an entry is truncated");
+            }
+            digest.update(chunk.array(), at, BackupEntry.HEADER_BYTES);
+            at = entryEnd(chunk, at);
+        }
+        digest.update(chunk.position(at));
+        return digest.digest();
+    }
+
+    private static boolean isArchive(ByteBuffer chunk) {
+        return chunk.limit() >= HEADER_BYTES && chunk.getInt(KIND_AT) == ARCHIVE;
+    }
+
+    static int entryEnd(ByteBuffer chunk, int at) {
+        return at + BackupEntry.HEADER_BYTES + chunk.getInt(at + Integer.BYTES); // the length follows the CRC
     }
 
     /** What an entry adds to a chunk. */
@@ -138,7 +184,7 @@ public final class ChunkFormat {
         }
         if (content.length < Math.max(HEADER_BYTES, chunk.getSize())) {
             throw bad(chunk, "is truncated: it has " + content.length + " of " + chunk.getSize() + " bytes");
-        } else if (!ByteString.copyFrom(Sha256.of(content, content.length)).equals(chunk.getSha256())) {
+        } else if (!matches(content, chunk.getSha256().toByteArray())) {
             throw bad(chunk, "is damaged: its SHA-256 is not the one in the manifest");
         }
         return chunk.getFirstIndex() == 0 ? in.position(HEADER_BYTES).slice() : entries(chunk, in, fromIndex);
@@ -180,7 +226,8 @@ public final class ChunkFormat {
     }
 
     static Encoded encoded(ByteBuffer out, BackupChunk.Builder chunk) {
-        chunk.setSize(out.position()).setSha256(ByteString.copyFrom(Sha256.of(out.array(), out.position())));
+        chunk.setSize(out.position())
+                .setSha256(ByteString.copyFrom(hash(out.duplicate().flip(), false)));
         return new Encoded(chunk.build(), out.flip());
     }
 

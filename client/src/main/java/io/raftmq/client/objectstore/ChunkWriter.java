@@ -51,14 +51,18 @@ public final class ChunkWriter {
         return lastIndex;
     }
 
-    /** The content is the start of this writer's array, and valid until {@link #reset}. */
+    /** Returns a chunk for the archive. Its content is the start of this writer's array, and valid until {@link #reset}. */
     public ChunkFormat.Encoded finish(ChunkFormat format) {
+        return finish(format, ChunkFormat.ARCHIVE);
+    }
+
+    ChunkFormat.Encoded finish(ChunkFormat format, int kind) {
         long firstIndex = lastIndex - count + 1;
-        format.header(out.duplicate().position(0), ChunkFormat.LOG, firstIndex, count);
+        format.header(out.duplicate().position(0), kind, firstIndex, count);
         int at = ChunkFormat.HEADER_BYTES;
         for (int i = 0; i < count; i++) {
             out.putInt(at);
-            at += BackupEntry.HEADER_BYTES + out.getInt(at + Integer.BYTES); // the length follows the CRC
+            at = ChunkFormat.entryEnd(out, at);
         }
         return ChunkFormat.encoded(
                 out,

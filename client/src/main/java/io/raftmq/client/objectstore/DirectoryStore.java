@@ -27,6 +27,7 @@ public final class DirectoryStore implements ObjectStore {
     private static final int WRITE_BYTES = 1 << 20;
 
     private final Path root;
+    private final DirectWriter direct = new DirectWriter();
 
     public DirectoryStore(Path root) {
         this.root = root.toAbsolutePath().normalize();
@@ -43,19 +44,25 @@ public final class DirectoryStore implements ObjectStore {
 
     @Override
     public void put(String key, byte[] content) throws IOException {
-        put(key, content, content.length);
+        write(key, content, content.length, false);
     }
 
     @Override
-    public void put(String key, byte[] content, int length) throws IOException {
+    public void put(String key, byte[] buffer, int length) throws IOException {
+        write(key, buffer, length, true);
+    }
+
+    private void write(String key, byte[] content, int length, boolean uncached) throws IOException {
         Path file = root.resolve(key);
         Path directory = Objects.requireNonNull(file.getParent());
         try {
             createDurably(directory);
             Path temporary = Files.createTempFile(directory, file.getFileName() + "-", ".tmp"); // mode 600
             try {
+                int written = uncached ? direct.write(temporary, content, length) : 0;
                 try (FileChannel out = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                    for (int at = 0; at < length; ) {
+                    out.position(written);
+                    for (int at = written; at < length; ) {
                         at += out.write(ByteBuffer.wrap(content, at, Math.min(WRITE_BYTES, length - at)));
                     }
                     out.force(true);

@@ -46,6 +46,7 @@ final class GuardedStore implements ObjectStore {
     private @Nullable ObjectStore opened;
     private volatile UnaryOperator<ObjectStore> interceptor = UnaryOperator.identity();
     private volatile boolean verified;
+    private volatile boolean responds;
     private volatile @Nullable Long checkingSince;
 
     GuardedStore(@Nullable StoreSettings settings, StoreMarker marker, TierCounters counters, LongSupplier nanos) {
@@ -61,6 +62,10 @@ final class GuardedStore implements ObjectStore {
 
     boolean isVerified() {
         return verified;
+    }
+
+    boolean isAvailable() {
+        return verified && responds;
     }
 
     String lastFailure() {
@@ -88,6 +93,9 @@ final class GuardedStore implements ObjectStore {
                 marker.verify(store);
                 return true;
             });
+        } catch (IOException e) {
+            responds = false;
+            throw e;
         } finally {
             checkingSince = null;
         }
@@ -165,6 +173,7 @@ final class GuardedStore implements ObjectStore {
                 failures.clear();
             }
             T result = request.run(store);
+            responds = true;
             if (failures.remove(access) != null && access == Access.READ) {
                 failures.clear(); // the end of an outage
             }

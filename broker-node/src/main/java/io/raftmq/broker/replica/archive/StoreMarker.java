@@ -46,7 +46,10 @@ final class StoreMarker {
             throw new WrongStoreException(
                     "the store " + store + " lacks this cluster's " + (key.isEmpty() ? "marker" : key)
                             + ": check that it is mounted, and that tier.store names the same shared store on every node."
-                            + " To move a store, copy all of its objects");
+                            + (key.isEmpty()
+                                    ? ""
+                                    : " If it is the right store, or replaces one that is gone, create that object in it once, with the content "
+                                            + image.get().clusterId()));
         }
     }
 

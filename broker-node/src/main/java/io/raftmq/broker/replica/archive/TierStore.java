@@ -79,6 +79,11 @@ public final class TierStore {
         return store.isVerified();
     }
 
+    /** As {@link #isVerified}, but false from a failed {@link #verify} until the next request succeeds. */
+    public boolean isAvailable() {
+        return store.isAvailable();
+    }
+
     /** Empty while the store works. */
     public String lastFailure() {
         return store.lastFailure();

@@ -2,10 +2,9 @@ package io.raftmq.broker.replica.tier;
 
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.replica.archive.TierStore;
+import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.ObjectStore;
-import io.raftmq.client.objectstore.Sha256;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -74,7 +73,7 @@ final class ObjectCheck {
         String key = TierStore.key(leader.id(), chunk);
         byte[] content = store.get(key, (int) chunk.size() + 1);
         pace.accept(content == null ? 0 : content.length);
-        if (content != null && Arrays.equals(Sha256.of(content, content.length), chunk.sha256Bytes())) {
+        if (content != null && ChunkFormat.matches(content, chunk.sha256Bytes())) {
             return;
         }
         leader.readBarrier(); // it may have expired meanwhile

@@ -59,7 +59,7 @@ public final class TierService implements AutoCloseable {
     private MetadataImage seen = MetadataImage.EMPTY;
     private List<Topic> tiered = List.of();
 
-    private volatile boolean responds;
+    private boolean responds;
     private boolean warned;
     private long checkedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(CHECK_MS);
 
@@ -80,7 +80,7 @@ public final class TierService implements AutoCloseable {
                 new UploadPool(log, tier, policy, counters),
                 policy,
                 config.limits().retentionCheck().toMillis(),
-                () -> responds && tier.isVerified());
+                tier::isAvailable);
     }
 
     /** The store of a running node, whose marker is recorded in the metadata. */

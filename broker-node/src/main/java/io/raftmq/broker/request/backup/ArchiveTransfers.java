@@ -7,7 +7,6 @@ import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.client.objectstore.ChunkFormat;
-import io.raftmq.client.objectstore.Sha256;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupPartitionRequest;
@@ -19,7 +18,6 @@ import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.raft.RaftStore;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -153,7 +151,7 @@ final class ArchiveTransfers {
     }
 
     private static boolean matches(Chunk chunk, byte[] object) {
-        return object.length == chunk.size() && Arrays.equals(Sha256.of(object, object.length), chunk.sha256Bytes());
+        return object.length == chunk.size() && ChunkFormat.matches(object, chunk.sha256Bytes());
     }
 
     private static Chunk parse(BackupChunk chunk, long offset, int length) {

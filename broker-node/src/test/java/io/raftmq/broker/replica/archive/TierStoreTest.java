@@ -21,6 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,20 @@ class TierStoreTest {
         assertThat(stray.isVerified()).isFalse();
         assertThat(dir.resolve("local")).doesNotExist();
         assertThat(markers("shared")).containsExactly(recorded.get("a"));
+    }
+
+    @Test
+    void theErrorSaysHowToAdoptAnotherStore() throws IOException {
+        node("a", "mistyped").verify();
+        TierStore node = node("a", "shared");
+        assertThatThrownBy(node::verify).isInstanceOf(IOException.class);
+        Matcher advice = Pattern.compile("cluster's (\\S+): .* create that object .* content (\\S+)")
+                .matcher(node.lastFailure());
+        assertThat(advice.find()).isTrue();
+        new DirectoryStore(dir.resolve("shared"))
+                .put(advice.group(1), advice.group(2).getBytes(UTF_8));
+        node.verify();
+        assertThat(node.isVerified()).isTrue();
     }
 
     @Test

@@ -3,14 +3,12 @@ package io.raftmq.client.cli.backup;
 import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.ObjectStore;
-import io.raftmq.client.objectstore.Sha256;
 import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Clock;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -131,7 +129,6 @@ public final class Backups {
     }
 
     static boolean matches(BackupChunk chunk, byte[] content) {
-        return Arrays.equals(
-                Sha256.of(content, content.length), chunk.getSha256().toByteArray());
+        return ChunkFormat.matches(content, chunk.getSha256().toByteArray());
     }
 }
