@@ -11,6 +11,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftmq.client.wire.proto.Raftmq;
 import io.raftmq.client.wire.proto.RaftmqAccess;
+import io.raftmq.client.wire.proto.RaftmqArchiveCleanup;
 import io.raftmq.client.wire.proto.RaftmqAudit;
 import io.raftmq.client.wire.proto.RaftmqBackup;
 import io.raftmq.client.wire.proto.RaftmqBatch;
@@ -63,6 +64,7 @@ final class ProtobufSamples {
                         RaftmqConfig.getDescriptor(),
                         RaftmqDeadletter.getDescriptor(),
                         RaftmqDisk.getDescriptor(),
+                        RaftmqArchiveCleanup.getDescriptor(),
                         RaftmqFilter.getDescriptor(),
                         RaftmqHeld.getDescriptor(),
                         RaftmqModes.getDescriptor(),
