@@ -71,6 +71,7 @@ remember_settings() {
   local problems settings
   problems=$({ node_settings 1 && printf '%s\n' "$@"; } | last_of_each_key |
     "${JVM[@]}" io.raftmq.broker.Main server --config /dev/stdin --check-config) || wrong_usage "$problems"
+  sed -n '/^warning: /p' <<<"$problems" >&2
   mkdir -p "$DIR"
   settings=$({ [ ! -f "$DIR/settings" ] || cat "$DIR/settings"; printf '%s\n' "$@"; } | last_of_each_key)
   printf '%s\n' "$settings" >"$DIR/settings"

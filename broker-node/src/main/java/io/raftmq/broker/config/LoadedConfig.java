@@ -97,7 +97,8 @@ public record LoadedConfig(
                 logFileMaxBytes,
                 logFilesKept,
                 values.inForce(),
-                Stream.concat(warnings.stream(), monthWarnings(values))
+                Stream.of(warnings.stream(), monthWarnings(values), TierSettings.warnings(values))
+                        .flatMap(lines -> lines)
                         .map(Printable::line)
                         .toList());
     }

@@ -2,11 +2,13 @@ package io.raftmq.broker.config;
 
 import io.raftmq.client.objectstore.KeySettings;
 import io.raftmq.client.objectstore.StoreSettings;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and checks the settings that name the store for tiered storage. */
@@ -66,6 +68,26 @@ public final class TierSettings {
                 && absolute(values, Setting.TIER_STORE).startsWith(absolute(values, Setting.DATA_DIR))) {
             values.problem(Setting.TIER_STORE, "must be outside data.dir, or the archive would be lost with this node");
         }
+    }
+
+    /** For valid settings. Unusable keys are not refused: a node must start without its store, and the file may appear later. */
+    static Stream<String> warnings(SettingValues values) {
+        StoreSettings store = read(values);
+        if (store.isS3()) {
+            try {
+                if (store.keys().isLocal()) {
+                    store.keys().open(values.environment(), store.region(), store.timeout());
+                }
+            } catch (IOException | IllegalArgumentException e) {
+                return Stream.of("tier.store cannot be used: " + inSettingNames(String.valueOf(e.getMessage())));
+            }
+        } else if (!store.location().isEmpty()
+                && !values.path(Setting.TIER_STORE).isAbsolute()) {
+            return Stream.of("tier.store: '" + store.location() + "' is read as the directory "
+                    + absolute(values, Setting.TIER_STORE)
+                    + "; write an absolute path to confirm that, or s3://BUCKET/PREFIX");
+        }
+        return Stream.empty();
     }
 
     private static Path absolute(SettingValues values, Setting setting) {

@@ -3,10 +3,14 @@ package io.raftmq.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,6 +49,34 @@ class TierSettingsTest {
                 .doesNotContain("hunter2");
         assertThat(Setting.values())
                 .noneMatch(setting -> setting.key().startsWith("tier.") && LiveKeys.isLive(setting.key()));
+    }
+
+    @Test
+    void unusableKeysAreAWarning(@TempDir Path dir) throws Exception {
+        Path keys = dir.resolve("keys");
+        String withFile = S3 + "tier.s3.keys-file=" + keys;
+        assertThat(load(S3).warnings()).singleElement().asString().contains("AWS_ACCESS_KEY_ID");
+        assertThat(load(withFile).warnings()).singleElement().asString().contains(keys.toString());
+
+        Files.writeString(keys, "hunter2");
+        assertThat(load(withFile).warnings())
+                .singleElement()
+                .asString()
+                .contains("two lines of tier.s3.keys-file")
+                .doesNotContain("hunter2");
+
+        Files.writeString(keys, "id\r\nsecret\r\n", StandardCharsets.UTF_16);
+        assertThat(load(withFile).warnings()).isEmpty();
+    }
+
+    @Test
+    void aBucketWithoutItsSchemeIsAWarning() throws ConfigException {
+        assertThat(load("tier.store=bucket/mq").warnings())
+                .singleElement()
+                .asString()
+                .contains(Path.of("bucket/mq").toAbsolutePath().toString(), "s3://");
+        assertThat(load("tier.store=/mnt/tier").warnings()).isEmpty();
+        assertThat(load("").warnings()).isEmpty();
     }
 
     private static LoadedConfig load(String settings) throws ConfigException {

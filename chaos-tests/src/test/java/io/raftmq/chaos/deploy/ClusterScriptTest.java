@@ -127,7 +127,7 @@ class ClusterScriptTest {
         Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh
-                case "$*" in *--check-config*) ! grep wrong ;; esac
+                case "$*" in *--check-config*) ! grep wrong && echo "warning: doubtful" ;; esac
                 """);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
         environment.put("JAVA_HOME", home.toString());
@@ -141,7 +141,8 @@ class ClusterScriptTest {
         assertThat(directory.resolve("settings")).content().isEqualTo("right=1\ngood=2\n");
         assertThat(directory.resolve("n1/node.properties")).content().endsWith("right=1\ngood=2\n");
 
-        cluster("start", "--set", "right=3", "--set", "log.segment.bytes=64MiB");
+        Script again = cluster("start", "--set", "right=3", "--set", "log.segment.bytes=64MiB");
+        assertThat(again.output()).contains("warning: doubtful");
         assertThat(directory.resolve("settings")).content().isEqualTo("good=2\nright=3\nlog.segment.bytes=64MiB\n");
         assertThat(directory.resolve("n1/node.properties")).content().containsOnlyOnce("log.segment.bytes");
     }

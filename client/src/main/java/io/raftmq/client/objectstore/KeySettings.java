@@ -47,6 +47,11 @@ public record KeySettings(
         return cached;
     }
 
+    /** Whether the keys come from a file or the environment, which {@link #open} reads at once. */
+    public boolean isLocal() {
+        return isLocal(checkedSource());
+    }
+
     String checkedSource() {
         String name = source != null ? source : file != null ? "file" : command != null ? "command" : "env";
         require(name.equals("file") == (file != null), "--s3-credentials file and --s3-keys-file go together");
