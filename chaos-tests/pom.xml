@@ -255,6 +255,7 @@
                 <chaos.replication.minutes>720</chaos.replication.minutes>
                 <chaos.lifecycle.faults>200</chaos.lifecycle.faults>
                 <chaos.lifecycle.minutes>120</chaos.lifecycle.minutes>
+                <chaos.tier.faults>60</chaos.tier.faults>
                 <chaos.power.faults>20</chaos.power.faults>
                 <chaos.disks.faults>10</chaos.disks.faults>
               </systemPropertyVariables>

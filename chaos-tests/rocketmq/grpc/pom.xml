@@ -75,6 +75,11 @@
               <testIncludes>
                 <testInclude>io/raftmq/chaos/console/Browser.java</testInclude>
                 <testInclude>io/raftmq/chaos/release/ReleaseBuild.java</testInclude>
+                <testInclude>io/raftmq/chaos/tier/ChunkKey.java</testInclude>
+                <testInclude>io/raftmq/chaos/tier/Seaweed.java</testInclude>
+                <testInclude>io/raftmq/chaos/tier/StoreRelay.java</testInclude>
+                <testInclude>io/raftmq/chaos/tier/TestStore.java</testInclude>
+                <testInclude>io/raftmq/chaos/tier/TierProbe.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/ageing/*.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/delivery/*.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/grpc/*.java</testInclude>

@@ -27,7 +27,12 @@ start() {
     raftmq/gateway | raftmq/grpc) cluster start && find_gateways ;;
     raftmq/workloads)
       # The retention check deletes expired claims, and the windows of the row pipelined are seconds instead of an hour.
-      if [[ ${rows_of[raftmq.own]:-} == *pipelined* ]]; then cluster start --set retention.check=1s; else cluster start; fi
+      # It also applies the local retention.
+      case ${rows_of[raftmq.own]:-} in
+        *tier-*) cluster start --tier --set retention.check=1s ;;
+        *pipelined*) cluster start --set retention.check=1s ;;
+        *) cluster start ;;
+      esac
       ;;
     raftmq/*) cluster start ;;
     baseline/*) baseline_cluster start ;;

@@ -8,6 +8,7 @@ rows_in() {
     consumers) echo push queue-bound fifo fifo-window fifo-many idempotent pipelined ;;
     classic) echo classic-sends classic-transactions classic-timed classic-push classic-orderly classic-retries ;;
     grpc) echo grpc-transactions grpc-push ;;
+    tier) echo tier-off tier-bulk tier-local tier-archive ;;
     loops) echo entries classic-entries ;;
     *) echo "$1" ;;
   esac
@@ -18,7 +19,7 @@ clusters_for() {
   case $1 in
     bulk | keyed | both | producers | paced) echo baseline raftmq kafka rocketmq rocketmq-sync ;;
     push | queue-bound | fifo | fifo-many | idempotent) echo baseline raftmq ;;
-    sliced | fifo-window | pipelined | grpc-push) echo raftmq ;;
+    sliced | fifo-window | pipelined | grpc-push | tier-off | tier-bulk | tier-local | tier-archive) echo raftmq ;;
     reader) echo raftmq kafka ;;
     transactions) echo raftmq rocketmq rocketmq-sync ;;
     classic-sends | classic-transactions | classic-timed | classic-push | classic-orderly | classic-retries | grpc-transactions)

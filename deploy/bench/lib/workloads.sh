@@ -79,7 +79,7 @@ become_generator() {
     rocketmq*.classic) target=rocketmq ;;
     rocketmq*.grpc) target=proxy ;;
     baseline.own) target=baseline ;;
-    *.own) target=raftmq ;;
+    *.own) target=raftmq settings+=("http=$(bootstrap_of $((base_port + 20)))") ;;
     *.classic) target=gateway && find_gateways ;;
     *.grpc) target=grpc && find_gateways ;;
   esac

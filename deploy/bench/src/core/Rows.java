@@ -33,6 +33,10 @@ final class Rows {
             case "idempotent" -> List.of("mode=consume", PUSH + ", idempotent listener", "count=3000", "idempotent=1");
             case "pipelined" -> List.of("mode=consume", PUSH + ", pipelined idempotent listener", "count=40000", "idempotent=1",
                     "pendingSuccesses=4096", "keptSecs=" + Bench.i("turnSecs", 2), "minSecs=" + 3 * Bench.i("turnSecs", 2));
+            case "tier-off" -> List.of("mode=load", "label=bulk to an untiered topic", "readBack=1");
+            case "tier-bulk" -> List.of("mode=load", "label=bulk to a tiered topic", "readBack=1", "tiered=1");
+            case "tier-local" -> List.of("mode=first-read", "label=reading a local backlog", "count=" + 20 * backlog);
+            case "tier-archive" -> List.of("mode=first-read", "label=reading an archived backlog", "count=" + 20 * backlog, "tiered=1");
             case "entries" -> List.of("mode=producers", "label=batching of separate producers");
             case "classic-entries" -> List.of("mode=flow", CLASSIC + "batching", "keyed=1", "readBack=1");
             case "classic-sends" -> List.of("mode=flow", CLASSIC + "plain sends", "keyed=1", "readBack=1");

@@ -22,6 +22,8 @@ import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -66,6 +68,36 @@ public final class RaftMqDriver implements Driver {
     @Override
     public void deleteTopic(String topic) {
         admin.deleteTopic(topic);
+    }
+
+    @Override
+    public void setLocalRetention(String topic, int partitions, Duration time) {
+        admin.alterTopic(topic, partitions, (TopicSettings) newOption(TopicSettings.defaults(), "withLocalRetention", Duration.class, time));
+    }
+
+    /** By reflection, since released clients lack these figures. A leader has none until it learns of the topic's setting. */
+    @Override
+    public long[] tierBytes(String topic, String figure) {
+        try {
+            for (Bench.Length timeout = Bench.forSeconds(30); timeout.takes(0, System.nanoTime()); Thread.sleep(20)) {
+                Object usage = Admin.class.getMethod("usage", List.class).invoke(admin, List.of(topic));
+                List<Long> bytes = new ArrayList<>();
+                for (Object partition : (List<?>) component(usage, "partitions")) {
+                    Object tier = component(partition, "tier");
+                    bytes.add(tier == null ? null : (Long) component(tier, figure));
+                }
+                if (!bytes.contains(null) && ((List<?>) component(usage, "unavailable")).isEmpty()) {
+                    return bytes.stream().mapToLong(Long::longValue).toArray();
+                }
+            }
+        } catch (ReflectiveOperationException | InterruptedException e) {
+            throw new IllegalStateException("cannot read the " + figure + " of " + topic, e);
+        }
+        throw new IllegalStateException("not every partition of " + topic + " reports its " + figure);
+    }
+
+    private static Object component(Object record, String name) throws ReflectiveOperationException {
+        return record.getClass().getMethod(name).invoke(record);
     }
 
     @Override

@@ -41,6 +41,7 @@ final class Goals {
         goals.rocketMqClients();
         goals.producers();
         goals.consumers();
+        goals.tier();
         goals.throughput();
         goals.latency("1,000");
         goals.latency("5,000");
@@ -125,6 +126,13 @@ final class Goals {
 
     private void againstPlain(double bound, Workload workload) {
         atLeast(bound, workload.label() + ": rate against plain", workload.ours(RATE).over(Workload.PUSH.ours(RATE)));
+    }
+
+    private void tier() {
+        Reading untiered = Workload.TIER_OFF.ours(RATE);
+        atLeast(0.8, "tiered bulk, until acknowledged: rate against untiered", Workload.TIER_BULK.ours("sentPerS").over(untiered));
+        atLeast(0.8, "tiered bulk, until uploaded: rate against untiered", Workload.TIER_BULK.ours(RATE).over(untiered));
+        atLeast(0.5, "reading the archive: rate against a local backlog's", Workload.TIER_ARCHIVE.ours(RATE).over(Workload.TIER_LOCAL.ours(RATE)));
     }
 
     private void throughput() {

@@ -21,6 +21,7 @@ public final class Report {
             new Figure("lastDeliveryS", "from the first send to the last delivery, s", false),
             new Figure("firstPassPerS", "first deliveries a second", true),
             new Figure("msgPerEntry", "messages per Raft entry", true),
+            new Figure("storeReadRatio", "bytes read from the object store per byte of the bodies", false),
             new Figure("firstPerS", "the first reader alone: messages a second", true),
             new Figure("firstCpuSPerM", "the first reader alone: CPU seconds of all servers a million", false),
             new Figure("firstCompilingS", "... CPU seconds of servers and client that went to compilers meanwhile", false),

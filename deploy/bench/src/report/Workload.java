@@ -28,6 +28,10 @@ record Workload(String label) {
     static final Workload FIFO_WINDOW = new Workload("push consumption, FIFO with 100 message groups and an ack window");
     static final Workload FIFO_MANY = new Workload("push consumption, FIFO with 20,000 message groups");
     static final Workload PIPELINED = new Workload("push consumption, pipelined idempotent listener");
+    static final Workload TIER_OFF = new Workload("bulk to an untiered topic");
+    static final Workload TIER_BULK = new Workload("bulk to a tiered topic");
+    static final Workload TIER_LOCAL = new Workload("reading a local backlog");
+    static final Workload TIER_ARCHIVE = new Workload("reading an archived backlog");
     static final Workload ENTRIES = new Workload("batching of separate producers");
     static final Workload CLASSIC_ENTRIES = new Workload(Goals.GATEWAY + "batching");
     static final Workload CLASSIC_SENDS = new Workload(Goals.GATEWAY + "plain sends");
@@ -42,7 +46,8 @@ record Workload(String label) {
     /** The rows of the summary, in order. */
     static final List<Workload> SUMMARY = List.of(
             CLASSIC_SENDS, CLASSIC_TRANSACTIONS, CLASSIC_TIMED, CLASSIC_PUSH, CLASSIC_ORDERLY, CLASSIC_RETRIES, GRPC_TRANSACTIONS, GRPC_PUSH,
-            BULK, KEYED, BOTH, PRODUCERS, SLICED, TRANSACTIONS, PACED, READER, PUSH, QUEUE_BOUND, FIFO, FIFO_WINDOW, FIFO_MANY, IDEMPOTENT, PIPELINED);
+            BULK, KEYED, BOTH, PRODUCERS, SLICED, TRANSACTIONS, PACED, READER, PUSH, QUEUE_BOUND, FIFO, FIFO_WINDOW, FIFO_MANY, IDEMPOTENT, PIPELINED,
+            TIER_OFF, TIER_BULK, TIER_LOCAL, TIER_ARCHIVE);
 
     Reading of(String broker, String figure) {
         return round -> values(round, broker, figure).findFirst().orElse(Double.NaN);

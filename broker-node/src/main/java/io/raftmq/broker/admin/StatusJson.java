@@ -19,7 +19,7 @@ import java.util.Comparator;
  *  "namesrv":"127.0.0.1:9876", "rocketmq_broker":"127.0.0.1:10911", "grpc":"127.0.0.1:8081",
  *  "feature_level":3, "version":"0.1.0+3fcdf6271a2b",
  *  "metadata":{"index":17,"leader":2}, "disk_used_percent":41,
- *  "partitions":[{"topic":"t","uid":1,"partition":0,"leading":true,"term":3,"applied":12}],
+ *  "partitions":[{"topic":"t","uid":1,"partition":0,"leading":true,"term":3,"applied":12,"first_index":1}],
  *  "quarantined":[{"group":"g1-2","why":"..."}]}
  * </pre>
  */
@@ -73,6 +73,7 @@ public final class StatusJson {
         json.put("leading", partition.status().leads());
         json.put("term", partition.status().servingTerm());
         json.put("applied", partition.status().appliedIndex());
+        json.put("first_index", group == null ? 0 : group.firstIndex());
         json.put(
                 "leader",
                 group == null ? "" : group.leader().map(Object::toString).orElse(""));

@@ -154,6 +154,20 @@ class ComparisonReportTest {
                 .containsExactly("| bulk | messages a second | kafka-large | 200 | 100 |");
     }
 
+    @Test
+    void fastSendsDoNotHideUploadsThatFallBehind() throws Exception {
+        result("raftmq", 1, "bulk to an untiered topic", "\"msgPerS\":100");
+        result("raftmq", 1, "bulk to a tiered topic", "\"sentPerS\":90,\"msgPerS\":70");
+        result("raftmq", 1, "reading a local backlog", "\"msgPerS\":200");
+        result("raftmq", 1, "reading an archived backlog", "\"msgPerS\":120");
+
+        assertThat(report(0))
+                .contains(
+                        "until acknowledged: rate against untiered | at least 0.80 | 0.90 | reached |",
+                        "until uploaded: rate against untiered | at least 0.80 | 0.70 | **missed** |",
+                        "a local backlog's | at least 0.50 | 0.60 | reached |");
+    }
+
     private void gateway(String peer, int sends, int deliveries, String memory) {
         result(peer, 1, "rocketmq-client: 32 threads of synchronous 1 KiB sends", "\"msgPerS\":" + sends);
         result(peer, 1, "rocketmq-client: push consumption of a backlog", "\"msgPerS\":" + deliveries + "," + memory);

@@ -5,22 +5,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.chaos.cluster.SharedClassArchive;
+import io.raftmq.chaos.tier.Seaweed;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
-import io.raftmq.client.objectstore.AccessKeys;
 import io.raftmq.client.objectstore.ObjectStore;
-import io.raftmq.client.objectstore.S3Address;
-import io.raftmq.client.objectstore.S3Store;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -32,22 +26,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** The backup runbook against a real S3 server, SeaweedFS, on loopback. */
 @ExtendWith(SharedClassArchive.class)
 class BackupS3IT {
-    private static final Path WEED =
-            Path.of(System.getenv().getOrDefault("RAFTMQ_SEAWEEDFS", "/tmp/raftmq-seaweedfs"), "bin/weed");
     private static final String STORE = "s3://backups/raftmq";
-    private static final List<String> KEYS = List.of("test-key", "test-secret");
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path dir;
 
     @Test
     void aDeletedTopicReturnsFromS3() throws Exception {
-        assumeTrue(Files.isExecutable(WEED), WEED + " is missing; .ci/run shows how to install SeaweedFS");
+        assumeTrue(Seaweed.isInstalled(), Seaweed.PROGRAM + " is missing; .ci/run shows how to install SeaweedFS");
         ProcessCluster cluster = ProcessCluster.of(dir.resolve("cluster"), 1);
         int base = cluster.layout().node(1).clientPort() + 30; // the unused end of the cluster's range
         String endpoint = "http://127.0.0.1:" + (base + 1);
-        Path keys = Files.write(dir.resolve("keys"), KEYS);
+        Path keys = Files.write(dir.resolve("keys"), Seaweed.KEYS);
         Runbook runbook = new Runbook(
                 "backup.md",
                 Map.of(
@@ -61,15 +51,11 @@ class BackupS3IT {
         String login = "--s3-keys-file=" + keys;
         byte[] body = new byte[3 << 20];
         new Random(1).nextBytes(body);
-        Process weed = startSeaweed(base);
-        try (cluster) {
+        try (Seaweed weed = new Seaweed(dir, base);
+                cluster) {
             cluster.start();
             String at = "--bootstrap=" + cluster.bootstrap();
-            ObjectStore store = new S3Store(
-                    S3Address.of(STORE, endpoint, "auto"),
-                    "us-east-1",
-                    () -> new AccessKeys(KEYS.get(0), KEYS.get(1), "", Instant.MAX),
-                    PATIENCE);
+            ObjectStore store = weed.open(STORE);
             store.put("probe", new byte[] {1, 2, 3, 4}); // retried until SeaweedFS is up; creates the bucket
             assertThat(store.get("probe", 1, 2)).containsExactly(2, 3);
             try (RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());
@@ -99,7 +85,7 @@ class BackupS3IT {
                 assertThat(runbook.run("backup list", server, login).err())
                         .contains("HTTP 403")
                         .doesNotContain("not-the-secret");
-                weed.destroyForcibly().waitFor();
+                weed.close();
                 Runbook.Result down = runbook.run("backup create s3:", at, "--timeout=5s");
                 assertThat(down.exit()).isEqualTo(1);
                 assertThat(down.err()).contains("cannot write", STORE, "refused");
@@ -107,44 +93,6 @@ class BackupS3IT {
                                 .offset())
                         .isEqualTo(2);
             }
-        } finally {
-            weed.destroyForcibly().waitFor();
         }
-    }
-
-    private Process startSeaweed(int base) throws IOException {
-        Path data = Files.createDirectory(dir.resolve("weed"));
-        Path users = Files.writeString(dir.resolve("s3.json"), """
-                {"identities": [{"name": "test", "actions": ["Admin"],
-                  "credentials": [{"accessKey": "test-key", "secretKey": "test-secret"}]}]}
-                """);
-        List<String> command = new ArrayList<>(List.of(
-                WEED.toString(),
-                "server",
-                "-dir=" + data,
-                "-ip=127.0.0.1",
-                "-ip.bind=127.0.0.1",
-                "-master.telemetry=false",
-                "-master.electionTimeout=200ms",
-                "-master.heartbeatInterval=50ms",
-                "-master.volumeSizeLimitMB=64",
-                "-volume.max=32",
-                "-s3",
-                "-s3.config=" + users,
-                "-s3.port.iceberg=0",
-                "-filer.localSocket=" + data.resolve("f.sock"),
-                "-s3.localSocket=" + data.resolve("s.sock")));
-        int port = base;
-        for (String service : List.of("s3", "master", "volume", "filer")) {
-            port++;
-            command.add("-" + service + ".port=" + port);
-            command.add("-" + service + ".port.grpc=" + (port + 10));
-        }
-        ProcessBuilder weed = new ProcessBuilder(command);
-        weed.environment().put("WEED_MASTER_VOLUME_GROWTH_COPY_1", "1"); // a second volume would take ten seconds
-        return weed.directory(data.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(dir.resolve("weed.log").toFile())
-                .start();
     }
 }

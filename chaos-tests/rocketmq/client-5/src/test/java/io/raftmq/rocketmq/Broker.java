@@ -194,7 +194,7 @@ public final class Broker implements AutoCloseable {
      * Below the range from which the system takes ports for outgoing connections. No node uses the base port itself, so a socket
      * on it reserves the block against clusters that start at the same time, in this JVM or another.
      */
-    static int freeBasePort() {
+    public static int freeBasePort() {
         for (int base = 12_000; base < 20_000; base += 200) {
             if (reserve(base) && IntStream.rangeClosed(base + 1, base + 29).allMatch(Broker::isFree)) {
                 return base;

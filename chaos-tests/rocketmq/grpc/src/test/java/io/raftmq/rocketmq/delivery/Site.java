@@ -28,7 +28,8 @@ public final class Site implements AutoCloseable {
     /** Runs the last release's jars, to show that the suites find its faults. */
     static final boolean LAST_RELEASE = Boolean.getBoolean("delivery.last-release");
 
-    private static final int QUEUES = 2;
+    static final int QUEUES = 2;
+
     private static final AtomicInteger NAMES = new AtomicInteger();
 
     private final Broker raftMq;
@@ -84,6 +85,10 @@ public final class Site implements AutoCloseable {
 
     public RaftMqClient nativeClient() {
         return nativeClient;
+    }
+
+    DefaultMQProducer classicClient() {
+        return producer;
     }
 
     /** One at a time, because a burst of elections would stall the other tests on this cluster. */

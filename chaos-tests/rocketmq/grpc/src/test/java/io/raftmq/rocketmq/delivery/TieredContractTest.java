@@ -1,0 +1,54 @@
+package io.raftmq.rocketmq.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.chaos.tier.TierProbe;
+import io.raftmq.client.Admin;
+import io.raftmq.rocketmq.Broker;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The delivery rules on tiered topics. Groups are paused until a burst has left the local log, so it comes from the archive. */
+class TieredContractTest extends DeliveryContract {
+    private static final ClosingConsumers CLOSING = new ClosingConsumers();
+
+    private static TieredSite tiered;
+
+    private final Admin admin = tiered.probe().admin();
+
+    TieredContractTest() {
+        super(tiered.site(), CLOSING);
+    }
+
+    @BeforeAll
+    static void connect(@TempDir Path dir) throws Exception {
+        tiered = TieredSite.start(dir, "tiered-contract", 1, Broker.SEVERAL_LOOPS, "retention.check=200ms");
+    }
+
+    @Override
+    String createTopic(String name) throws Exception {
+        return admin.alterTopic(super.createTopic(name), Site.QUEUES, TierProbe.ARCHIVE_AT_ONCE)
+                .name();
+    }
+
+    @Override
+    List<String> send(String to, String tag) throws Exception {
+        startedGroups.forEach(admin::pauseGroup);
+        List<String> bodies = super.send(to, tag);
+        tiered.probe().awaitArchived(to);
+        assertThat(processed).as("deliveries from the local log").doesNotContainAnyElementsOf(bodies);
+        startedGroups.forEach(admin::resumeGroup);
+        return bodies;
+    }
+
+    @AfterAll
+    static void disconnect() throws Exception {
+        try (TieredSite servers = tiered) {
+            CLOSING.await();
+            assertThat(servers.probe().total(TierProbe.READ_BYTES)).isPositive();
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package io.raftmq.rocketmq.delivery;
+
+import static io.raftmq.rocketmq.grpc.Fixture.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.chaos.tier.TierProbe;
+import io.raftmq.client.Admin;
+import io.raftmq.client.Message;
+import io.raftmq.client.MessageQuery;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.Producer;
+import io.raftmq.client.ProducerOptions;
+import io.raftmq.client.SendReceipt;
+import io.raftmq.client.StartFrom;
+import io.raftmq.client.TopicSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.apache.rocketmq.common.message.MessageQueue;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A history of ten times {@code log.max.bytes}, on three nodes with the default heap. Only disk pressure frees their logs. */
+@Isolated("its traffic would starve the other clusters")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class TieredHistoryTest {
+    private static final String TOPIC = "history";
+    private static final int SEGMENT_BYTES = 16 << 20;
+    private static final int LOG_BYTES = 4 * SEGMENT_BYTES;
+    private static final int HISTORY_BYTES = 10 * LOG_BYTES;
+    private static final int BODY_BYTES = 256 << 10;
+    private static final int MESSAGES = HISTORY_BYTES / BODY_BYTES;
+    private static final int DIGITS = 8;
+    private static final int CORRUPT = -1;
+    private static final String NOISE = noise();
+    private static final List<CompletableFuture<SendReceipt>> RECEIPTS = new ArrayList<>();
+    private static final ClosingConsumers CLOSING = new ClosingConsumers();
+
+    private static TieredSite tiered;
+    private static Site site;
+    private static Admin admin;
+
+    @BeforeAll
+    static void sendHistory(@TempDir Path dir) throws Exception {
+        tiered = TieredSite.start(
+                dir,
+                "tiered-history",
+                3,
+                "log.segment.bytes=" + SEGMENT_BYTES,
+                "log.max.bytes=" + LOG_BYTES,
+                "tier.cache.bytes=" + LOG_BYTES);
+        site = tiered.site();
+        admin = tiered.probe().admin();
+        admin.alterTopic(
+                site.createTopic(TOPIC), Site.QUEUES, TopicSettings.defaults().withLocalRetention(Duration.ofHours(6)));
+        try (Producer producer = site.nativeClient()
+                .producer(ProducerOptions.builder()
+                        .deliveryTimeout(TierProbe.TIMEOUT)
+                        .maxBlock(TierProbe.TIMEOUT)
+                        .build())) {
+            for (int number = 0; number < MESSAGES; number++) {
+                RECEIPTS.add(producer.sendAsync(Message.builder(TOPIC)
+                        .partition(number % Site.QUEUES)
+                        .key("key-" + number)
+                        .body(body(number))
+                        .build()));
+            }
+            RECEIPTS.forEach(CompletableFuture::join);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void eachProtocolReadsAllOfIt(Library library) throws Exception {
+        long readBefore = tiered.probe().total(TierProbe.READ_BYTES);
+        Site.Group group = site.declare(Site.name("readers"), 16);
+        admin.resetOffset(group.name(), TOPIC, StartFrom.earliest());
+        Set<Integer> received = ConcurrentHashMap.newKeySet();
+        AutoCloseable consumer = library.start(site, new Member(group, Map.of(TOPIC, "*"), group.name(), body -> {
+            received.add(numberOf(body));
+            return true;
+        }));
+        try {
+            for (int count; (count = received.size()) < MESSAGES; ) {
+                int before = count;
+                await("more than " + before + " of " + MESSAGES + " messages", () -> received.size() > before);
+            }
+        } finally {
+            CLOSING.add(consumer);
+        }
+        assertThat(received).doesNotContain(CORRUPT);
+        assertThat(tiered.probe().total(TierProbe.READ_BYTES) - readBefore).isGreaterThan(HISTORY_BYTES / 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, MESSAGES / 3, MESSAGES - 3})
+    @SuppressWarnings("deprecation")
+    void messagesAreFoundByKey(int number) throws Exception {
+        assertThat(numbers(admin.find(MessageQuery.byKey(TOPIC, "key-" + number))))
+                .containsExactly(number);
+        assertThat(site.classicClient()
+                        .queryMessage(TOPIC, "key-" + (number + 1), 8, 0, Long.MAX_VALUE)
+                        .getMessageList())
+                .map(message -> numberOf(new String(message.getBody(), UTF_8)))
+                .containsOnly(number + 1);
+        String page = TierProbe.get(
+                site.httpAddresses().get(0), "/api/v1/topics/" + TOPIC + "/messages?key=key-" + (number + 2));
+        assertThat(new ObjectMapper().readTree(page).findValuesAsText("body"))
+                .map(TieredHistoryTest::numberOf)
+                .containsExactly(number + 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {MESSAGES / 5, MESSAGES / 2 + 1})
+    @SuppressWarnings("deprecation")
+    void messagesAreFoundByIdAndTime(int number) throws Exception {
+        MessageView message =
+                admin.message(RECEIPTS.get(number).join().messageId()).orElseThrow();
+        assertThat(numberOf(message.bodyAsString())).isEqualTo(number);
+
+        Instant time = message.storeTime();
+        List<MessageView> found = admin.find(
+                        MessageQuery.byTime(TOPIC, time, time.plusMillis(1)).in(message.partition()))
+                .toList();
+        assertThat(numbers(found.stream())).contains(number).doesNotContain(CORRUPT);
+        assertThat(site.classicClient()
+                        .searchOffset(new MessageQueue(TOPIC, "raftmq", message.partition()), time.toEpochMilli()))
+                .isEqualTo(found.get(0).offset());
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aReplacedNodeCopiesUnderAFifth() throws Exception {
+        CLOSING.await();
+        String node = site.httpAddresses().get(2);
+        List<JsonNode> before = TierProbe.replicas(site.httpAddresses().get(0), TOPIC);
+        assertThat(before).hasSize(Site.QUEUES);
+        tiered.cluster().cluster("wipe", "3");
+        tiered.cluster().cluster("restart", "3");
+        for (JsonNode source : before) {
+            await(
+                    "a copy of " + source,
+                    () -> TierProbe.replicas(node, TOPIC).stream()
+                            .anyMatch(copy -> copy.get("partition").equals(source.get("partition"))
+                                    && copy.get("applied").asLong()
+                                            >= source.get("applied").asLong()));
+        }
+
+        long copied = logEnd(tiered.cluster().directory().resolve("n3/data/store/log"))
+                + TierProbe.metric(node, "raftmq_state_bytes")
+                + TierProbe.metric(node, TierProbe.READ_BYTES);
+        System.out.println("the new node copied at most " + copied + " of " + HISTORY_BYTES + " bytes");
+        assertThat(copied).isLessThan(HISTORY_BYTES / 5);
+    }
+
+    /** A segment is named by its position, so this also counts what was written and deleted again. */
+    private static long logEnd(Path log) {
+        return SEGMENT_BYTES
+                + Stream.of(log.toFile().list())
+                        .filter(name -> name.endsWith(".log"))
+                        .mapToLong(name -> Long.parseLong(name.substring(0, name.indexOf('.'))))
+                        .max()
+                        .orElseThrow();
+    }
+
+    private static String noise() {
+        byte[] bytes = new byte[BODY_BYTES];
+        new Random(1).nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    private static String body(int number) {
+        return ("%0" + DIGITS + "d").formatted(number) + NOISE.substring(number, number + BODY_BYTES - DIGITS);
+    }
+
+    private static int numberOf(String body) {
+        int number = Integer.parseInt(body, 0, DIGITS, 10);
+        return body.equals(body(number)) ? number : CORRUPT;
+    }
+
+    private static List<Integer> numbers(Stream<MessageView> messages) {
+        return messages.map(message -> numberOf(message.bodyAsString())).toList();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        try (TieredSite servers = tiered) {
+            CLOSING.await();
+        }
+    }
+}
