@@ -4,6 +4,7 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.client.wire.DiskRoom;
 import io.raftmq.client.wire.proto.DiskLevel;
 import io.raftmq.store.StoreStats;
+import io.raftmq.store.commitlog.api.CommitLogOptions;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -126,7 +127,7 @@ public final class DiskWatch {
         Reading now = measure(stats, sample.reclaimable(), sample.diskTotal(), sample.diskFree());
         boolean wasFull = refusesSends();
         sends.set(now.forSends());
-        copies.set(now.headroom() - Math.min(MAX_PREALLOCATION, settings.segmentBytes()));
+        copies.set(now.headroom() - preallocation());
         replication.set(stats.logBytesLeft());
         reading = now;
         if (wasFull != refusesSends()) {
@@ -137,6 +138,13 @@ public final class DiskWatch {
                             ? "sends are accepted again"
                             : "sends are refused for partitions that need this node for a quorum");
         }
+    }
+
+    private long preallocation() {
+        long most = Math.min(MAX_PREALLOCATION, settings.segmentBytes());
+        return settings.maxBytes() < 0
+                ? most
+                : Math.min(most, 2 * CommitLogOptions.maxAllocationBytes(settings.maxBytes()));
     }
 
     private Reading measure(StoreStats stats, long reclaimable, long diskTotal, long diskFree) {

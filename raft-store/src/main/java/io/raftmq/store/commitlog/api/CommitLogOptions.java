@@ -7,7 +7,7 @@ import java.nio.file.Path;
  *
  * @param directory where the segments lie; nothing else may write there
  * @param segmentBytes size of one segment; the largest record is a little smaller
- * @param extentBytes how much is preallocated at a time, ahead of the writer
+ * @param extentBytes the most that is preallocated at a time, ahead of the writer
  * @param maxBytes what all segments together may occupy
  * @param minFreeBytes what must stay free on the file system
  * @param reservedSegments segments kept for essential entries: ordinary appends are refused before these are touched
@@ -51,6 +51,16 @@ public record CommitLogOptions(
      */
     public static CommitLogOptions of(Path directory) {
         return new CommitLogOptions(directory, 1L << 30, 32L << 20, Long.MAX_VALUE, 1L << 30, 2, 0.05, 4L << 30, true);
+    }
+
+    /** What is preallocated at a time. Three segments may be open, and in a small log their empty space would leave no room. */
+    public long allocationBytes() {
+        return Math.min(extentBytes, maxAllocationBytes(maxBytes));
+    }
+
+    /** The limit of {@link #allocationBytes} in a log of that size: a 64th of it, in whole MiB. */
+    public static long maxAllocationBytes(long maxBytes) {
+        return Math.max(1, (maxBytes / 64) >> 20) << 20;
     }
 
     /** These options with other sizes of segment and extent. */

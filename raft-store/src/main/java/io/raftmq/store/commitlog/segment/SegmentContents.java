@@ -27,7 +27,7 @@ public final class SegmentContents {
     }
 
     /** The bytes of their records. */
-    long entryBytes() {
+    public long entryBytes() {
         return runs().mapToLong(run -> run.table.bytes(run.count())).sum();
     }
 

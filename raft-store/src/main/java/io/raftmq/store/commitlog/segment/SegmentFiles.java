@@ -139,7 +139,7 @@ public final class SegmentFiles {
      * @throws LogFullException if there is no room
      */
     public Segment create(boolean cold, long firstBytes) {
-        long size = extentUpTo(SegmentHeader.BYTES + Math.max(firstBytes, options.extentBytes()));
+        long size = extentUpTo(SegmentHeader.BYTES + Math.max(firstBytes, options.allocationBytes()));
         // It takes its whole size at once, which must not be what others count on.
         boolean roomy = left() >= (options.reservedSegments() + 1) * options.segmentBytes();
         SpareSegments.Spare spare = cold || !roomy ? null : spares.take();
@@ -215,7 +215,7 @@ public final class SegmentFiles {
      */
     public void extend(Segment segment, long end) {
         long from = segment.allocated();
-        long to = extentUpTo(Math.max(end, from + options.extentBytes()));
+        long to = extentUpTo(Math.max(end, from + options.allocationBytes()));
         if (to <= from) {
             return;
         }

@@ -73,6 +73,11 @@ public final class Reclaimer {
         if (victim == null) {
             emptying = null;
             owners.clear();
+            // Only relocations fill the cold segment, so it could otherwise keep its trimmed entries forever.
+            Segment cold = maxLiveShare > 0 ? relocation.worthClosing(maxLiveShare) : null;
+            if (cold != null) {
+                relocation.close(cold, writer.settledPosition());
+            }
             return false;
         }
         try {

@@ -103,6 +103,17 @@ public final class Relocation {
         }
     }
 
+    /** The open cold segment, if enough of its entries have been trimmed to be worth closing and emptying it. */
+    @Nullable
+    Segment worthClosing(double maxLiveShare) {
+        if (cold == null) {
+            return null;
+        }
+        long written = cold.appender().contents().entryBytes();
+        long live = cold.segment().liveBytes();
+        return written - live >= segmentBytes / 4 && live <= maxLiveShare * written ? cold.segment() : null;
+    }
+
     /** Reads what of an extent fits {@code room}, one entry at least. Answers its size. */
     private long read(GroupIndex index, Extent extent, long room, List<Piece> into) {
         List<LogRecord> records = new ArrayList<>();

@@ -40,7 +40,7 @@ public final class SpaceAhead {
         if (options.segmentBytes() - end < options.segmentBytes() / 4) {
             prepareNext();
         }
-        boolean scarce = open.allocated() - end < options.extentBytes() / 2;
+        boolean scarce = open.allocated() - end < options.allocationBytes() / 2;
         if (scarce && open.allocated() < options.segmentBytes() && (extending == null || extending.isDone())) {
             long target = open.allocated() + 1;
             extending = CompletableFuture.runAsync(() -> files.extend(open, target), background);
