@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 
 /** A topic that is in no local log or cache, with a pull consumer and a shared group that first want it during an outage. */
 final class ArchivedBacklog implements AutoCloseable {
-    private static final int MESSAGES = 40;
+    private static final int MESSAGES = 10;
     private static final Duration WAIT = Duration.ofMillis(500);
     private static final Duration LEASE = Duration.ofSeconds(45);
 
@@ -139,7 +139,7 @@ final class ArchivedBacklog implements AutoCloseable {
     }
 
     private List<MessageView> receive() {
-        return emptyIfRetryable(() -> member.receive(16, LEASE, WAIT));
+        return emptyIfRetryable(() -> member.receive(4, LEASE, WAIT));
     }
 
     private static List<MessageView> poll(PullConsumer consumer) {

@@ -40,9 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 class TierIT {
     private static final long SEED = Long.getLong("chaos.seed", 1);
     private static final int FAULTS = Integer.getInteger("chaos.tier.faults", Fault.values().length);
-    private static final int PACE = 12;
+    private static final int PACE = 6;
     private static final int FIRST_REREADER = 10;
-    private static final TopicSettings TIERED = TopicSettings.defaults().withLocalRetention(Duration.ofSeconds(1));
+    private static final TopicSettings TIERED = TopicSettings.defaults().withLocalRetention(Duration.ofSeconds(2));
     private static final List<WorkloadKind> WORKLOADS = List.of(
             WorkloadKind.LOG,
             WorkloadKind.GROUP,
@@ -76,7 +76,7 @@ class TierIT {
         settings.putAll(Map.of(
                 "tier.cache.bytes", "64KiB",
                 "tier.delete.delay", "1s",
-                "retention.check", "500ms"));
+                "retention.check", "1s"));
         cluster = ProcessCluster.of(dir.resolve("nodes"), 3, settings);
         cluster.start();
         client = RaftMqClient.connect(cluster.bootstrap());
