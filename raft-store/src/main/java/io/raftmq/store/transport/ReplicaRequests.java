@@ -77,7 +77,20 @@ final class ReplicaRequests<T extends Message> implements RpcProcessor<T> {
                 InstallSnapshotResponse.getDefaultInstance(),
                 InstallSnapshotRequest::getGroupId,
                 InstallSnapshotRequest::getPeerId,
-                (node, request, done) -> ((RaftServerService) node).handleInstallSnapshot(request, done));
+                (node, request, done) ->
+                        ((RaftServerService) node).handleInstallSnapshot(unlessApplied(node, request), done));
+    }
+
+    /**
+     * A leader that missed acknowledgements may offer a snapshot of entries that this replica has applied. JRaft would fetch it and
+     * refuse it as stale, at every retry. With index 0 it checks the term and reports success, so the leader goes on with its log.
+     */
+    private static InstallSnapshotRequest unlessApplied(Node node, InstallSnapshotRequest request) {
+        return request.getMeta().getLastIncludedIndex() < node.getLastAppliedLogIndex()
+                ? request.toBuilder()
+                        .setMeta(request.getMeta().toBuilder().setLastIncludedIndex(0))
+                        .build()
+                : request;
     }
 
     /** The running replica {@code peer} of {@code group}, or null. */

@@ -85,6 +85,34 @@ class LaggingReplicaTest {
 
     @Test
     void aFollowerThatTrimmedWhatItNeverAcknowledgedCatchesUp() {
+        Runnable acknowledgeAgain = loseAcknowledgementsOfB();
+        long last = cluster.propose(GROUP, 20, "unacknowledged ");
+        Cluster.awaitApplied(b, GROUP, last);
+        b.group(GROUP).trim(last - 5);
+        Await.until("the trim", () -> ((RunningGroup) b.group(GROUP)).firstInLog() >= last - 6);
+        acknowledgeAgain.run();
+        c.close();
+
+        Cluster.awaitApplied(b, GROUP, cluster.propose(GROUP, 1, "again "));
+        Await.until("equal states", () -> hash(b) == hash(a));
+    }
+
+    @Test
+    void aFollowerThatIsOfferedASnapshotOfWhatItHasAppliedCatchesUp() {
+        loseAcknowledgementsOfB();
+        long last = cluster.propose(GROUP, 20, "unacknowledged ");
+        Cluster.awaitApplied(b, GROUP, last);
+        b.close();
+        a.group(GROUP).trim(last - 5);
+        Await.until("the trim", () -> ((RunningGroup) a.group(GROUP)).firstInLog() >= last - 6);
+        restart(b);
+
+        Cluster.awaitApplied(b, GROUP, cluster.propose(GROUP, 1, "again "));
+        Await.until("equal states", () -> hash(b) == hash(a));
+    }
+
+    /** Returns what ends it. */
+    private Runnable loseAcknowledgementsOfB() {
         Node follower = NodeManager.getInstance().get(GROUP.toString(), Peers.toJraft(b.self));
         RaftNodeOptions options = (RaftNodeOptions) follower.getOptions();
         RequestGate gate = options.gate();
@@ -98,15 +126,7 @@ class LaggingReplicaTest {
             });
             return "the acknowledgement is lost";
         });
-        long last = cluster.propose(GROUP, 20, "unacknowledged ");
-        Cluster.awaitApplied(b, GROUP, last);
-        b.group(GROUP).trim(last - 5);
-        Await.until("the trim", () -> ((RunningGroup) b.group(GROUP)).firstInLog() >= last - 6);
-        options.gate(gate);
-        c.close();
-
-        Cluster.awaitApplied(b, GROUP, cluster.propose(GROUP, 1, "again "));
-        Await.until("equal states", () -> hash(b) == hash(a));
+        return () -> options.gate(gate);
     }
 
     @Test

@@ -51,7 +51,7 @@ class TieredHistoryTest {
     private static final int HISTORY_BYTES = 10 * LOG_BYTES;
     private static final int BODY_BYTES = 256 << 10;
     private static final int MESSAGES = HISTORY_BYTES / BODY_BYTES;
-private static final int IN_FLIGHT = 64;
+    private static final int IN_FLIGHT = 64;
     private static final int DIGITS = 8;
     private static final int CORRUPT = -1;
     private static final String NOISE = noise();
@@ -80,8 +80,10 @@ private static final int IN_FLIGHT = 64;
                         .deliveryTimeout(TierProbe.TIMEOUT)
                         .maxBlock(TierProbe.TIMEOUT)
                         .build())) {
-for (int number = 0; number < MESSAGES; number++) {
-if (number >= IN_FLIGHT) { RECEIPTS.get(number - IN_FLIGHT).join(); }
+            for (int number = 0; number < MESSAGES; number++) {
+                if (number >= IN_FLIGHT) {
+                    RECEIPTS.get(number - IN_FLIGHT).join();
+                }
                 RECEIPTS.add(producer.sendAsync(Message.builder(TOPIC)
                         .partition(number % Site.QUEUES)
                         .key("key-" + number)
