@@ -56,11 +56,14 @@ class TieredHistoryTest {
     private static final int CORRUPT = -1;
     private static final String NOISE = noise();
     private static final List<CompletableFuture<SendReceipt>> RECEIPTS = new ArrayList<>();
+private static final Map<Library, Reader> READERS = new ConcurrentHashMap<>();
     private static final ClosingConsumers CLOSING = new ClosingConsumers();
 
     private static TieredSite tiered;
     private static Site site;
     private static Admin admin;
+
+private record Reader(String group, AutoCloseable consumer, Set<Integer> received) {}
 
     @BeforeAll
     static void sendHistory(@TempDir Path dir) throws Exception {
@@ -75,6 +78,7 @@ class TieredHistoryTest {
         admin = tiered.probe().admin();
         admin.alterTopic(
                 site.createTopic(TOPIC), Site.QUEUES, TopicSettings.defaults().withLocalRetention(Duration.ofHours(6)));
+for (Library library : Library.values()) { READERS.put(library, pausedReader(library)); }
         try (Producer producer = site.nativeClient()
                 .producer(ProducerOptions.builder()
                         .deliveryTimeout(TierProbe.TIMEOUT)
@@ -94,24 +98,31 @@ class TieredHistoryTest {
         }
     }
 
+private static Reader pausedReader(Library library) throws Exception {
+Site.Group group = site.declare(Site.name("readers"), 16);
+Set<Integer> received = ConcurrentHashMap.newKeySet();
+AutoCloseable consumer = library.start(site, new Member(group, Map.of(TOPIC, "*"), group.name(), body -> {
+received.add(numberOf(body));
+return true;
+}));
+admin.pauseGroup(group.name());
+return new Reader(group.name(), consumer, received);
+}
+
     @ParameterizedTest
     @EnumSource
     void eachProtocolReadsAllOfIt(Library library) throws Exception {
         long readBefore = tiered.probe().total(TierProbe.READ_BYTES);
-        Site.Group group = site.declare(Site.name("readers"), 16);
-        admin.resetOffset(group.name(), TOPIC, StartFrom.earliest());
-        Set<Integer> received = ConcurrentHashMap.newKeySet();
-        AutoCloseable consumer = library.start(site, new Member(group, Map.of(TOPIC, "*"), group.name(), body -> {
-            received.add(numberOf(body));
-            return true;
-        }));
+Reader reader = READERS.remove(library);
+Set<Integer> received = reader.received();
+admin.resumeGroup(reader.group());
         try {
             for (int count; (count = received.size()) < MESSAGES; ) {
                 int before = count;
                 await("more than " + before + " of " + MESSAGES + " messages", () -> received.size() > before);
             }
         } finally {
-            CLOSING.add(consumer);
+            CLOSING.add(reader.consumer());
         }
         assertThat(received).doesNotContain(CORRUPT);
         assertThat(tiered.probe().total(TierProbe.READ_BYTES) - readBefore).isGreaterThan(HISTORY_BYTES / 2);
@@ -210,6 +221,7 @@ class TieredHistoryTest {
     @AfterAll
     static void stop() throws Exception {
         try (TieredSite servers = tiered) {
+READERS.values().forEach(reader -> CLOSING.add(reader.consumer()));
             CLOSING.await();
         }
     }
