@@ -256,6 +256,7 @@
                 <chaos.lifecycle.faults>200</chaos.lifecycle.faults>
                 <chaos.lifecycle.minutes>120</chaos.lifecycle.minutes>
                 <chaos.tier.faults>60</chaos.tier.faults>
+                <chaos.tier.workloads>transaction,timer,retry,group,stream,lane</chaos.tier.workloads>
                 <chaos.power.faults>20</chaos.power.faults>
                 <chaos.disks.faults>10</chaos.disks.faults>
               </systemPropertyVariables>

@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,14 +44,11 @@ class TierIT {
     private static final int PACE = 6;
     private static final int FIRST_REREADER = 10;
     private static final TopicSettings TIERED = TopicSettings.defaults().withLocalRetention(Duration.ofSeconds(2));
-    private static final List<WorkloadKind> WORKLOADS = List.of(
-            WorkloadKind.LOG,
-            WorkloadKind.GROUP,
-            WorkloadKind.STREAM,
-            WorkloadKind.TRANSACTION,
-            WorkloadKind.TIMER,
-            WorkloadKind.LANE,
-            WorkloadKind.RETRY);
+    private static final List<WorkloadKind> WORKLOADS = Stream.of(
+                    System.getProperty("chaos.tier.workloads", "transaction,timer,retry")
+                            .split(","))
+            .map(WorkloadKind::of)
+            .toList();
 
     private enum Fault {
         KILL_DURING_UPLOAD,
@@ -124,11 +122,9 @@ class TierIT {
 
     private void startWorkloads() {
         Site site = new Site(cluster.bootstrap(), "", "", "tier", SEED, System.nanoTime(), PACE, 2_000_000, false);
-        for (WorkloadKind kind : WORKLOADS) {
-            Workload workload = kind.at(site);
-            workloads.add(workload);
-            workload.start();
-        }
+        workloads.add(WorkloadKind.LOG.at(site));
+        WORKLOADS.forEach(kind -> workloads.add(kind.at(site)));
+        workloads.forEach(Workload::start);
         for (String topic : client.admin().listTopics()) {
             topicsByUid.put(
                     client.admin().alterTopic(topic, Site.PARTITIONS, TIERED).uid(), topic);
@@ -198,7 +194,7 @@ class TierIT {
     }
 
     private Workload log() {
-        return workloads.get(WORKLOADS.indexOf(WorkloadKind.LOG));
+        return workloads.get(0);
     }
 
     private static void awaitServed(List<Workload> some) {

@@ -14,7 +14,6 @@ import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.SendReceipt;
-import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,14 +55,14 @@ class TieredHistoryTest {
     private static final int CORRUPT = -1;
     private static final String NOISE = noise();
     private static final List<CompletableFuture<SendReceipt>> RECEIPTS = new ArrayList<>();
-private static final Map<Library, Reader> READERS = new ConcurrentHashMap<>();
+    private static final Map<Library, Reader> READERS = new ConcurrentHashMap<>();
     private static final ClosingConsumers CLOSING = new ClosingConsumers();
 
     private static TieredSite tiered;
     private static Site site;
     private static Admin admin;
 
-private record Reader(String group, AutoCloseable consumer, Set<Integer> received) {}
+    private record Reader(String group, AutoCloseable consumer, Set<Integer> received) {}
 
     @BeforeAll
     static void sendHistory(@TempDir Path dir) throws Exception {
@@ -78,7 +77,9 @@ private record Reader(String group, AutoCloseable consumer, Set<Integer> receive
         admin = tiered.probe().admin();
         admin.alterTopic(
                 site.createTopic(TOPIC), Site.QUEUES, TopicSettings.defaults().withLocalRetention(Duration.ofHours(6)));
-for (Library library : Library.values()) { READERS.put(library, pausedReader(library)); }
+        for (Library library : Library.values()) {
+            READERS.put(library, pausedReader(library));
+        }
         try (Producer producer = site.nativeClient()
                 .producer(ProducerOptions.builder()
                         .deliveryTimeout(TierProbe.TIMEOUT)
@@ -98,24 +99,24 @@ for (Library library : Library.values()) { READERS.put(library, pausedReader(lib
         }
     }
 
-private static Reader pausedReader(Library library) throws Exception {
-Site.Group group = site.declare(Site.name("readers"), 16);
-Set<Integer> received = ConcurrentHashMap.newKeySet();
-AutoCloseable consumer = library.start(site, new Member(group, Map.of(TOPIC, "*"), group.name(), body -> {
-received.add(numberOf(body));
-return true;
-}));
-admin.pauseGroup(group.name());
-return new Reader(group.name(), consumer, received);
-}
+    private static Reader pausedReader(Library library) throws Exception {
+        Site.Group group = site.declare(Site.name("readers"), 16);
+        Set<Integer> received = ConcurrentHashMap.newKeySet();
+        AutoCloseable consumer = library.start(site, new Member(group, Map.of(TOPIC, "*"), group.name(), body -> {
+            received.add(numberOf(body));
+            return true;
+        }));
+        admin.pauseGroup(group.name());
+        return new Reader(group.name(), consumer, received);
+    }
 
     @ParameterizedTest
     @EnumSource
     void eachProtocolReadsAllOfIt(Library library) throws Exception {
         long readBefore = tiered.probe().total(TierProbe.READ_BYTES);
-Reader reader = READERS.remove(library);
-Set<Integer> received = reader.received();
-admin.resumeGroup(reader.group());
+        Reader reader = READERS.remove(library);
+        Set<Integer> received = reader.received();
+        admin.resumeGroup(reader.group());
         try {
             for (int count; (count = received.size()) < MESSAGES; ) {
                 int before = count;
@@ -221,7 +222,7 @@ admin.resumeGroup(reader.group());
     @AfterAll
     static void stop() throws Exception {
         try (TieredSite servers = tiered) {
-READERS.values().forEach(reader -> CLOSING.add(reader.consumer()));
+            READERS.values().forEach(reader -> CLOSING.add(reader.consumer()));
             CLOSING.await();
         }
     }
