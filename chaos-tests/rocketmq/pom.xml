@@ -131,6 +131,7 @@
                 <systemPropertyVariables>
                   <chaos.rocketmq.faults>200</chaos.rocketmq.faults>
                   <chaos.rocketmq.minutes>120</chaos.rocketmq.minutes>
+                  <tier.history>10</tier.history>
                   <chaos.grpc.faults>100</chaos.grpc.faults>
                   <chaos.grpc.minutes>60</chaos.grpc.minutes>
                 </systemPropertyVariables>

@@ -37,19 +37,18 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A history of ten times {@code log.max.bytes}, on three nodes with the default heap. Only disk pressure frees their logs. */
+/** A history of several times {@code log.max.bytes}, on three nodes with the default heap. Only disk pressure frees their logs. */
 @Isolated("its traffic would starve the other clusters")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TieredHistoryTest {
     private static final String TOPIC = "history";
     private static final int SEGMENT_BYTES = 16 << 20;
     private static final int LOG_BYTES = 4 * SEGMENT_BYTES;
-    private static final int HISTORY_BYTES = 10 * LOG_BYTES;
+    private static final long HISTORY_BYTES = Long.getLong("tier.history", 3) * LOG_BYTES;
     private static final int BODY_BYTES = 256 << 10;
-    private static final int MESSAGES = HISTORY_BYTES / BODY_BYTES;
+    private static final int MESSAGES = (int) (HISTORY_BYTES / BODY_BYTES);
     private static final int IN_FLIGHT = 64;
     private static final int DIGITS = 8;
     private static final int CORRUPT = -1;
@@ -110,29 +109,28 @@ class TieredHistoryTest {
         return new Reader(group.name(), consumer, received);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void eachProtocolReadsAllOfIt(Library library) throws Exception {
-        long readBefore = tiered.probe().total(TierProbe.READ_BYTES);
-        Reader reader = READERS.remove(library);
-        Set<Integer> received = reader.received();
-        admin.resumeGroup(reader.group());
-        try {
+    @Test
+    void eachProtocolReadsAllOfIt() throws Exception {
+        READERS.values().forEach(reader -> admin.resumeGroup(reader.group()));
+        for (Library library : Library.values()) {
+            Set<Integer> received = READERS.get(library).received();
             for (int count; (count = received.size()) < MESSAGES; ) {
                 int before = count;
-                await("more than " + before + " of " + MESSAGES + " messages", () -> received.size() > before);
+                await(
+                        library + " has more than " + before + " of " + MESSAGES + " messages",
+                        () -> received.size() > before);
             }
-        } finally {
-            CLOSING.add(reader.consumer());
+            assertThat(received).as("%s", library).doesNotContain(CORRUPT);
+            CLOSING.add(READERS.remove(library).consumer());
         }
-        assertThat(received).doesNotContain(CORRUPT);
-        assertThat(tiered.probe().total(TierProbe.READ_BYTES) - readBefore).isGreaterThan(HISTORY_BYTES / 2);
+        assertThat(tiered.probe().total(TierProbe.READ_BYTES)).isGreaterThan(HISTORY_BYTES - LOG_BYTES);
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, MESSAGES / 3, MESSAGES - 3})
+    @ValueSource(ints = {0, 33, 99})
     @SuppressWarnings("deprecation")
-    void messagesAreFoundByKey(int number) throws Exception {
+    void messagesAreFoundByKey(int percent) throws Exception {
+        int number = MESSAGES * percent / 100;
         assertThat(numbers(admin.find(MessageQuery.byKey(TOPIC, "key-" + number))))
                 .containsExactly(number);
         assertThat(site.classicClient()
@@ -148,9 +146,10 @@ class TieredHistoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {MESSAGES / 5, MESSAGES / 2 + 1})
+    @ValueSource(ints = {20, 51})
     @SuppressWarnings("deprecation")
-    void messagesAreFoundByIdAndTime(int number) throws Exception {
+    void messagesAreFoundByIdAndTime(int percent) throws Exception {
+        int number = MESSAGES * percent / 100;
         MessageView message =
                 admin.message(RECEIPTS.get(number).join().messageId()).orElseThrow();
         assertThat(numberOf(message.bodyAsString())).isEqualTo(number);
@@ -168,7 +167,6 @@ class TieredHistoryTest {
     @Test
     @Order(Integer.MAX_VALUE)
     void aReplacedNodeCopiesUnderAFifth() throws Exception {
-        CLOSING.await();
         String node = site.httpAddresses().get(2);
         List<JsonNode> before = TierProbe.replicas(site.httpAddresses().get(0), TOPIC);
         assertThat(before).hasSize(Site.QUEUES);
@@ -192,12 +190,12 @@ class TieredHistoryTest {
 
     /** A segment is named by its position, so this also counts what was written and deleted again. */
     private static long logEnd(Path log) {
-        return SEGMENT_BYTES
-                + Stream.of(log.toFile().list())
-                        .filter(name -> name.endsWith(".log"))
-                        .mapToLong(name -> Long.parseLong(name.substring(0, name.indexOf('.'))))
-                        .max()
-                        .orElseThrow();
+        return Stream.of(log.toFile().list())
+                .filter(name -> name.endsWith(".log"))
+                .mapToLong(name -> Long.parseLong(name.substring(0, name.indexOf('.')))
+                        + log.resolve(name).toFile().length())
+                .max()
+                .orElseThrow();
     }
 
     private static String noise() {
