@@ -54,15 +54,20 @@ class TierReadTest {
 
     private static TierCluster tier;
     private static Admin admin;
-    private static long uid;
 
     @BeforeAll
     static void archive(@TempDir Path dir) throws Exception {
         tier = TierCluster.start(dir, 1, Map.of("tier.cache.bytes", "128KiB", "tier.chunk.bytes", "128KiB"));
         admin = tier.client().admin();
-        uid = tier.createTopic(TOPIC, 1);
-        send(TOPIC, COUNT);
-        tier.awaitArchived(TOPIC);
+        createArchived(TOPIC);
+    }
+
+    /** Tests of outages use their own topic, so that no load of another test can fill their cache. */
+    private static long createArchived(String topic) throws Exception {
+        long uid = tier.createTopic(topic, 1);
+        send(topic, COUNT);
+        tier.awaitArchived(topic);
+        return uid;
     }
 
     @BeforeEach
@@ -172,10 +177,11 @@ class TierReadTest {
 
     @Test
     void aStreamGroupSkipsNothingInAnOutage() throws Exception {
+        createArchived("streamed");
         tier.failStore();
         int before = tier.storeReads();
         var options = StreamConsumerOptions.builder("stream")
-                .subscribe(TOPIC, Filter.all())
+                .subscribe("streamed", Filter.all())
                 .startFrom(StartFrom.earliest());
         try (StreamConsumer consumer = tier.client().streamConsumer(options.build())) {
             Nodes.await("a failed read", () -> {
@@ -189,6 +195,7 @@ class TierReadTest {
 
     @Test
     void aHungStoreFailsFetchesOfTheArchiveAndDelaysNoOthers() throws Exception {
+        long uid = createArchived("hung");
         tier.createTopic("tail", 1);
         tier.blockStore();
         try (WireProbe probe = new WireProbe(tier.nodes().get(0).clientPort());

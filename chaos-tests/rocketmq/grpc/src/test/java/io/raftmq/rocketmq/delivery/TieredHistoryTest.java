@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.AfterAll;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +66,7 @@ class TieredHistoryTest {
     private record Reader(String group, AutoCloseable consumer, Set<Integer> received) {}
 
     @BeforeAll
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     static void sendHistory(@TempDir Path dir) throws Exception {
         tiered = TieredSite.start(
                 dir,
@@ -110,6 +113,7 @@ class TieredHistoryTest {
     }
 
     @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void eachProtocolReadsAllOfIt() throws Exception {
         READERS.values().forEach(reader -> admin.resumeGroup(reader.group()));
         for (Library library : Library.values()) {
@@ -185,7 +189,8 @@ class TieredHistoryTest {
                 + TierProbe.metric(node, "raftmq_state_bytes")
                 + TierProbe.metric(node, TierProbe.READ_BYTES);
         System.out.println("the new node copied at most " + copied + " of " + HISTORY_BYTES + " bytes");
-        assertThat(copied).isLessThan(HISTORY_BYTES / 5);
+        // The tail does not shrink with the history, so the bound is a fifth of the full one.
+        assertThat(copied).isLessThan(10L * LOG_BYTES / 5);
     }
 
     /** A segment is named by its position, so this also counts what was written and deleted again. */
