@@ -41,7 +41,8 @@ class ConfigExamplesTest {
         String example = Files.readString(CONF.resolve(name));
         String uncommented = example.replaceAll("(?m)^#(?=\\w)", "");
         assertThat(uncommented).isNotEqualTo(example);
-        return Files.writeString(directory.resolve(name), uncommented);
+        Path keys = Files.writeString(directory.resolve("s3-keys"), "id\nsecret\n");
+        return Files.writeString(directory.resolve(name), uncommented.replace("/etc/raftmq/s3-keys", keys.toString()));
     }
 
     private static LoadedConfig load(Path file) throws Exception {
