@@ -62,11 +62,19 @@ final class FollowerPause implements AppendGate {
         if (pause != null) {
             return nanos.getAsLong() - pause.confirmedNanos() > CONFIRM_NANOS;
         }
-        if (mustPause(id, committed, disk.admitsCopy(bytes), disk.replication().take(bytes))) {
+        if (mustPause(
+                id,
+                committed,
+                disk.admitsCopy(bytes) && disk.roomBytes() >= margin(),
+                disk.replication().take(bytes))) {
             pauses.put(id, new Pause(bytes, committed, nanos.getAsLong()));
             return false;
         }
         return true;
+    }
+
+    private long margin() {
+        return wouldCauseTrim ? disk.inFlightMargin() : 0;
     }
 
     private boolean mustPause(GroupId id, boolean committed, boolean fitsRoom, boolean fitsLog) {
@@ -109,7 +117,7 @@ final class FollowerPause implements AppendGate {
                 .removeIf(each -> !mustPause(
                         each.getKey(),
                         each.getValue().committed(),
-                        disk.roomBytes() > each.getValue().bytes(),
+                        disk.roomBytes() > each.getValue().bytes() + margin(),
                         disk.replication().left() > each.getValue().bytes()));
         for (ClusterDisks.Entry leader : disks.all()) {
             for (ReplicaName name : leader.status().getDispensableList()) {

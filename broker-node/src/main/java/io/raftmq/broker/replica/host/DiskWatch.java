@@ -140,6 +140,11 @@ public final class DiskWatch {
         }
     }
 
+    /** Entries in flight are missing from a measurement. In a small log, the margin for preallocation is too small to cover them. */
+    public long inFlightMargin() {
+        return Math.min(MAX_PREALLOCATION, settings.segmentBytes()) - preallocation();
+    }
+
     private long preallocation() {
         long most = Math.min(MAX_PREALLOCATION, settings.segmentBytes());
         return settings.maxBytes() < 0
