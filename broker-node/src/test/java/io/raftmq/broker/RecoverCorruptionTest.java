@@ -325,6 +325,9 @@ final class RecoverCorruptionTest {
                 () -> {})) {
             Survivor full = (Survivor) Proxy.newProxyInstance(
                     Survivor.class.getClassLoader(), new Class<?>[] {Survivor.class}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("read")) {
+                            return method.invoke(node.survivor(), arguments);
+                        }
                         assertThat(method.getName()).as("nothing is written").isEqualTo("status");
                         return node.survivor().status().toBuilder()
                                 .setRoomBytes(4_096)

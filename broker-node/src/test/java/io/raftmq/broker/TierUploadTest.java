@@ -149,7 +149,11 @@ class TierUploadTest {
         int from = tier.cluster().leaderOf(id.topicUid());
         int to = from % 3 + 1;
         send("moved", 50, 20_000);
-        Nodes.await("the local trim", () -> replica(from, id).logBytes() < 100_000);
+        // By index, because the size of a trimmed log is only an estimate.
+        Nodes.await(
+                "the local trim",
+                () -> figure(id, Archive::localBytes) <= 50_000
+                        && replica(from, id).firstIndex() >= figure(id, Archive::localFrom));
         tier.client().admin().movePartition(new TopicPartition("moved", 0), List.of(to));
         Nodes.await("the move", () -> tier.cluster().leaderOf(id.topicUid()) == to);
         assertThat(replica(to, id).logBytes()).isBetween(20_000L, 110_000L);
