@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
@@ -23,6 +24,7 @@ public final class ClusterLayout {
 
     private final List<NodeLayout> nodes = new ArrayList<>();
     private final Map<String, String> settings;
+    private final Map<Integer, String> sites = new ConcurrentHashMap<>();
     private volatile boolean rocketMq;
 
     /** @param settings further keys of every node's configuration; they win over the defaults here */
@@ -70,6 +72,11 @@ public final class ClusterLayout {
         return nodes.stream().map(node -> node.host() + ":" + node.grpcPort()).collect(Collectors.joining(";"));
     }
 
+    /** Puts the node into a site, from its next start. */
+    void assignSite(int node, String site) {
+        sites.put(node, site);
+    }
+
     void serveRocketMq() {
         rocketMq = true;
     }
@@ -92,6 +99,9 @@ public final class ClusterLayout {
             keys.put(
                     "cluster.initial",
                     nodes.stream().map(ClusterLayout::endpoint).collect(Collectors.joining(",")));
+        }
+        if (sites.containsKey(node.id())) {
+            keys.put("node.site", sites.get(node.id()));
         }
         if (rocketMq) {
             keys.put("rocketmq.namesrv.port", String.valueOf(node.nameServerPort()));

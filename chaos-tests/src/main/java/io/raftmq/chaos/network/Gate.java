@@ -1,5 +1,6 @@
 package io.raftmq.chaos.network;
 
+import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,6 +20,24 @@ final class Gate {
     private boolean shut;
     private int delayMillis;
     private int lossPercent;
+    private final AtomicLong busyUntil = new AtomicLong(System.nanoTime());
+    private volatile long latencyNanos;
+    private volatile long bytesPerSecond;
+
+    /** Opens the gate with a latency, and a bandwidth that its connections share. */
+    void shape(Duration latency, long bandwidth) {
+        latencyNanos = latency.toNanos();
+        bytesPerSecond = bandwidth;
+        set(false, 0, 0);
+    }
+
+    boolean isShaped() {
+        return bytesPerSecond > 0;
+    }
+
+    long latencyNanos() {
+        return latencyNanos;
+    }
 
     void shut() {
         set(true, 0, 0);
@@ -30,12 +49,12 @@ final class Gate {
     }
 
     void open() {
-        set(false, 0, 0);
+        shape(Duration.ZERO, 0);
     }
 
     /** Returns when so many bytes may pass. */
     void pass(int bytes) throws InterruptedException {
-        long nanos = late(bytes);
+        long nanos = late(bytes) + transmissionNanos(bytes);
         if (nanos > 0) {
             TimeUnit.NANOSECONDS.sleep(nanos);
         }
@@ -64,6 +83,16 @@ final class Gate {
     /** Bytes that were held or made late so far; a connection that nothing came over yet counts as one. */
     long spoiled() {
         return spoiled.get();
+    }
+
+    private long transmissionNanos(int bytes) {
+        long bandwidth = bytesPerSecond;
+        if (bandwidth == 0 || bandwidth == Links.UNLIMITED) {
+            return 0;
+        }
+        long now = System.nanoTime();
+        long nanos = TimeUnit.SECONDS.toNanos(bytes) / bandwidth;
+        return busyUntil.updateAndGet(until -> now + Math.max(0, until - now) + nanos) - now;
     }
 
     private long late(int bytes) {

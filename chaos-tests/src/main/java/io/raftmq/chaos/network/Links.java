@@ -1,5 +1,6 @@
 package io.raftmq.chaos.network;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,9 @@ import java.util.stream.IntStream;
 public final class Links {
     /** The number of everybody who is no node. */
     public static final int CLIENTS = 0;
+
+    /** A bandwidth without a limit. */
+    public static final long UNLIMITED = Long.MAX_VALUE;
 
     private record Direction(int from, int to) {}
 
@@ -38,6 +42,12 @@ public final class Links {
     public void slow(int one, int other, int delayMillis, int lossPercent) {
         gate(one, other).slow(delayMillis, lossPercent);
         gate(other, one).slow(delayMillis, lossPercent);
+    }
+
+    /** Connects the two by a long-distance link, with this latency and bandwidth in each direction. */
+    public void shape(int one, int other, Duration latency, long bytesPerSecond) {
+        gate(one, other).shape(latency, bytesPerSecond);
+        gate(other, one).shape(latency, bytesPerSecond);
     }
 
     /** Everything passes at once again. */

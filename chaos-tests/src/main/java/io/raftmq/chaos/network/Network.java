@@ -54,6 +54,13 @@ public final class Network implements AutoCloseable {
                 Network::addressOf));
     }
 
+    /** Closes a node's relays, which accept connections even while it is down. They can be opened again. */
+    public void unplug(int node) {
+        List<Relay> own = relays.stream().filter(relay -> relay.node() == node).toList();
+        own.forEach(Relay::close);
+        relays.removeAll(own);
+    }
+
     /** What passes, and what does not. */
     public Links links() {
         return links;

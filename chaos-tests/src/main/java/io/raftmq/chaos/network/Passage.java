@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.util.Arrays;
 
 /** One connection through a relay. That an end closed it passes its gate too: nobody hears of it through a cut. */
 final class Passage {
@@ -42,9 +43,20 @@ final class Passage {
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
+            DelayLine line = null;
             for (int read = read(in, piece); read >= 0; read = read(in, piece)) {
                 gate.pass(read);
-                out.write(piece, 0, read);
+                if (line == null && gate.isShaped()) {
+                    line = new DelayLine(out);
+                }
+                if (line == null) {
+                    out.write(piece, 0, read);
+                } else if (!line.write(Arrays.copyOf(piece, read), gate.latencyNanos())) {
+                    break;
+                }
+            }
+            if (line != null) {
+                line.finish();
             }
             gate.pass(0);
             to.shutdownOutput();

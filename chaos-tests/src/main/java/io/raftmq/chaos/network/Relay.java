@@ -49,6 +49,10 @@ final class Relay implements AutoCloseable {
         Threads.start("relay-" + outside.getPort(), this::accept);
     }
 
+    int node() {
+        return node;
+    }
+
     private void accept() {
         while (!listener.isClosed()) {
             try {

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -152,6 +153,25 @@ class NetworkTest {
             network.healAndReset();
             assertThat(read(dialled).join()).isEqualTo(-1);
             assertThat(read(accepted).join()).as("what was held is gone").isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void aShapedLinkDeliversEverythingInOrderAndNeverEarly() throws Exception {
+        byte[] sent = new byte[20_000];
+        new Random(1).nextBytes(sent);
+        try (Socket dialled = dial();
+                Socket accepted = listener.accept()) {
+            network.links().shape(NODE, PEER, Duration.ofMillis(100), 10L * sent.length);
+            long before = System.nanoTime();
+            for (int from = 0; from < sent.length; from += 100) {
+                dialled.getOutputStream().write(sent, from, 100);
+            }
+            dialled.shutdownOutput();
+            assertThat(accepted.getInputStream().readAllBytes()).isEqualTo(sent);
+            assertThat(Duration.ofNanos(System.nanoTime() - before))
+                    .as("100 ms each of latency and transmission")
+                    .isGreaterThan(Duration.ofMillis(150));
         }
     }
 
