@@ -31,6 +31,8 @@ final class ApiRules {
         /** Whoever logged in; and, if the rule names needs, has the grants for them. */
         USER,
         ADMINISTRATOR,
+        /** An administrator according to this node's own metadata: for what must work while the active site is lost. */
+        LOCAL_ADMINISTRATOR,
         /** An administrator who logged in, even where nobody has to: who makes users makes administrators. */
         KNOWN_ADMINISTRATOR,
         /** Who holds the cluster's key. */

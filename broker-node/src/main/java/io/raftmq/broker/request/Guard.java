@@ -104,7 +104,7 @@ final class Guard {
                     rule.check(call, asked);
                 }
             }
-            case ADMINISTRATOR, KNOWN_ADMINISTRATOR -> {
+            case ADMINISTRATOR, LOCAL_ADMINISTRATOR, KNOWN_ADMINISTRATOR -> {
                 if (!rights.isAdministrator()) {
                     asked.toAdminister(api);
                 }
@@ -124,13 +124,13 @@ final class Guard {
     void refuse(ApiKey<?, ?> api, Call call, InvalidRequestException refusal) {
         Principal who = call.caller().session().principal();
         access.newest().whenComplete((image, thrown) -> {
-            if (thrown != null) {
+            if (thrown != null && Objects.requireNonNull(ApiRules.of(api)).who() != Who.LOCAL_ADMINISTRATOR) {
                 call.fail(Failures.of(
                         ErrorCode.NOT_READY,
                         "the metadata group has no leader, so this node cannot confirm this denial: "
                                 + refusal.getMessage(),
                         RETRY_NO_LEADER_MS));
-            } else if (isAllowed(api, call, who, image)) {
+            } else if (thrown == null && isAllowed(api, call, who, image)) {
                 call.fail(Failures.of(
                         ErrorCode.NOT_READY,
                         "permissions have just changed on this node; retry the request",

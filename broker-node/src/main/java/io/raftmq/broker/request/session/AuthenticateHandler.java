@@ -99,7 +99,9 @@ final class AuthenticateHandler implements ApiHandler<AuthenticateRequest> {
         } else {
             call.fail(Failures.of(
                     ErrorCode.NOT_READY,
-                    "this node had not applied the latest user change; retry the login",
+                    confirmed
+                            ? "this node had not applied the latest user change; retry the login"
+                            : "wrong user or password as far as this node knows; it cannot reach a metadata leader to confirm that",
                     RETRY_MS));
         }
     }
