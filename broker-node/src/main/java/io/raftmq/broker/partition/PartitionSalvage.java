@@ -117,6 +117,11 @@ public final class PartitionSalvage {
         return loaded.groups;
     }
 
+    /** As of the last replayed entry. */
+    public long endOffset() {
+        return loaded.state.head.endOffset();
+    }
+
     private void applyUnchanged(PartitionRecord record, PartitionState.At at, Changes changes) {
         loaded.state.apply(record, at, changes);
         ReplayAfterGap.noteKeys(loaded.state, record, at.timeMs(), keys);

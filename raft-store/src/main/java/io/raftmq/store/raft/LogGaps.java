@@ -1,6 +1,7 @@
 package io.raftmq.store.raft;
 
 import io.raftmq.store.CorruptEntry;
+import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupState;
 import io.raftmq.store.Tombstone;
@@ -10,6 +11,7 @@ import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.state.StateStore;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ public final class LogGaps {
     private final StateStore state;
     private final Map<GroupId, NavigableSet<Long>> corrupt = new HashMap<>();
     private final Map<GroupId, NavigableSet<Long>> tombstones = new HashMap<>();
+    private boolean scanned;
 
     LogGaps(CommitLog commitLog, LogSalvage salvage, StateStore state) {
         this.commitLog = commitLog;
@@ -40,6 +43,7 @@ public final class LogGaps {
 
     /** Reads the whole log. To be called first. */
     void scan() {
+        scanned = true;
         List<CorruptEntry> found = new ArrayList<>();
         salvage.readAll(this::note, found::add);
         for (CorruptEntry entry : found) {
@@ -52,6 +56,32 @@ public final class LogGaps {
                     fill(entry.group(), List.of(record));
                 });
             }
+        }
+    }
+
+    /** Instead of {@link #scan}: reads the metadata's log and all unapplied entries, and the rest only if something is damaged. */
+    void scanUnapplied(Collection<GroupId> groups) {
+        for (GroupId id : groups) {
+            if (commitLog.damage(id).isPresent()) {
+                scan();
+                return;
+            }
+            scanFrom(id, id.equals(GroupId.METADATA) ? 1 : state.group(id).appliedIndex() + 1);
+        }
+    }
+
+    /** Finds a replica's corrupt entries and tombstones from an index on, unless the whole log has been read. */
+    public void scanFrom(GroupId id, long first) {
+        GroupLog log = commitLog.group(id);
+        try {
+            for (long index = Math.max(first, log.firstIndex()); !scanned && index <= log.lastIndex(); index++) {
+                if (log.term(index) != 0) {
+                    note(id, log.read(index));
+                }
+            }
+        } catch (DamagedEntryException e) {
+            LOG.warn("checking the whole log, because an entry is corrupt: {}", e.getMessage());
+            scan();
         }
     }
 

@@ -46,6 +46,15 @@ public final class StoppedStore implements AutoCloseable {
 
     /** Does what a node's start does to the files: cuts a torn write, and finishes erasures that a crash interrupted. Then reads the whole log. */
     public static StoppedStore open(RaftStoreOptions options, FaultHandler faults) {
+        return open(options, faults, store -> store.gaps.scan());
+    }
+
+    /** As {@link #open}, but leaves the partitions' applied entries to the scrub, unless it finds damage elsewhere. */
+    public static StoppedStore openQuickly(RaftStoreOptions options, FaultHandler faults) {
+        return open(options, faults, store -> store.gaps.scanUnapplied(store.groups()));
+    }
+
+    private static StoppedStore open(RaftStoreOptions options, FaultHandler faults, Consumer<StoppedStore> scan) {
         LogSalvage.restoreHeaders(options.commitLog().directory());
         CommitLog commitLog = CommitLog.open(options.commitLog(), faults);
         StateStore state;
@@ -59,7 +68,7 @@ public final class StoppedStore implements AutoCloseable {
         try {
             state.waitNoMore();
             state.erasing().forEach(id -> GroupHost.erase(id, commitLog, state));
-            store.gaps.scan();
+            scan.accept(store);
             return store;
         } catch (RuntimeException e) {
             store.close();
@@ -93,6 +102,11 @@ public final class StoppedStore implements AutoCloseable {
 
     /** The replica as it will be once its gaps are given up. */
     public StoredReplica replica(GroupId id) {
+        return replica(id, false);
+    }
+
+    /** @param evenIncomplete whether the entries that are {@link #missingAfterSnapshot} count as a gap */
+    public StoredReplica replica(GroupId id, boolean evenIncomplete) {
         long highestTerm = state.group(id).appliedTerm();
         try {
             if (!commitLog.votes().damaged(id)) {
@@ -105,19 +119,29 @@ public final class StoppedStore implements AutoCloseable {
                             .or(() -> StartCheck.unusableState(state.group(id), mark, commitLog.group(id)));
             return damage.isPresent()
                     ? StoredReplica.unusable(damage.get(), true, highestTerm)
-                    : usable(id, mark, highestTerm);
+                    : usable(id, mark, highestTerm, evenIncomplete);
         } catch (DamagedEntryException | IllegalArgumentException e) {
             return StoredReplica.unusable(String.valueOf(e.getMessage()), true, highestTerm);
         }
     }
 
-    private StoredReplica usable(GroupId id, SnapshotMark mark, long votedTerm) {
+    /** How many of the entries that an installed snapshot has applied are yet to arrive in the log. */
+    public long missingAfterSnapshot(GroupId id) {
+        SnapshotMark mark = SnapshotMark.read(state, id);
+        long applied = state.group(id).appliedIndex();
+        return applied > mark.importedUpTo()
+                ? 0
+                : Math.max(
+                        0, applied - Math.max(mark.index(), commitLog.group(id).lastIndex()));
+    }
+
+    private StoredReplica usable(GroupId id, SnapshotMark mark, long votedTerm, boolean evenIncomplete) {
         GroupLog log = commitLog.group(id);
         GroupState applied = state.group(id);
         long lastIndex = Math.max(log.lastIndex(), applied.appliedIndex());
         JoinPoint joined = JoinPoint.read(state, id);
         boolean hadCopiedLog = joined != null && joined.index() > 0 && joined.index() <= log.lastIndex();
-        if (lastIndex > log.lastIndex() && lastIndex <= mark.importedUpTo() && !hadCopiedLog) {
+        if (lastIndex > log.lastIndex() && lastIndex <= mark.importedUpTo() && !hadCopiedLog && !evenIncomplete) {
             return StoredReplica.unusable("it has a snapshot but not yet the log that belongs to it", false, votedTerm);
         }
         SortedMap<Long, Long> terms = new TreeMap<>(Map.of(applied.appliedIndex(), applied.appliedTerm()));
@@ -157,6 +181,15 @@ public final class StoppedStore implements AutoCloseable {
                 visitor.accept(record);
             }
         }
+    }
+
+    public long firstIndex(GroupId id) {
+        return commitLog.group(id).firstIndex();
+    }
+
+    /** Throws as {@link GroupLog#read}. */
+    public LogRecord read(GroupId id, long index) {
+        return commitLog.group(id).read(index);
     }
 
     /** The bytes that the log can still take. */

@@ -60,7 +60,7 @@ final class ArchivedEntries {
         Archive archive = Archive.of(store.state(id));
         List<Chunk> chunks = new ArrayList<>(archive.liveChunks(gap.first(), ENTRIES_AT_ONCE));
         if (gap.last() > archive.archivedTo()) {
-            chunks.addAll(unappliedChunks(store, id, store.replica(id).lastIndex()));
+            chunks.addAll(unappliedChunks(store, id, store.replica(id, true).lastIndex()));
         }
         chunks.removeIf(chunk -> chunk.lastIndex() < gap.first() || chunk.firstIndex() > gap.last());
         return chunks;

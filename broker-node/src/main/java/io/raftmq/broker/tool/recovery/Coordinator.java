@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Leads the survivors through a recovery, in two phases. All of them store the plan before any of them changes its store. So an
@@ -45,6 +46,10 @@ public final class Coordinator {
     public record Proposal(RecoveryPlan plan, Stage stage) {}
 
     private final Network network;
+
+    /** The site that the operator promotes; empty for a plain recovery. */
+    private final String site;
+
     private final SortedSet<Integer> lost;
     private final SortedMap<Integer, Survivor> survivors = new TreeMap<>();
     private final SortedMap<Integer, RecoveryStatus> statuses = new TreeMap<>();
@@ -57,13 +62,28 @@ public final class Coordinator {
      * @param seeds the client addresses of nodes that the configuration names, by id
      */
     public Coordinator(Survivor local, Map<Integer, Endpoint> seeds, SortedSet<Integer> lost, Network network) {
+        this("", local, seeds, lost, network);
+    }
+
+    /** Surveys the nodes of {@code site}, except {@code alsoLost}. All nodes of the other site are lost. */
+    public static Coordinator promoting(
+            String site, Survivor local, Map<Integer, Endpoint> seeds, SortedSet<Integer> alsoLost, Network network) {
+        return new Coordinator(site, local, seeds, alsoLost, network);
+    }
+
+    private Coordinator(
+            String site, Survivor local, Map<Integer, Endpoint> seeds, SortedSet<Integer> lost, Network network) {
         this.network = network;
-        this.lost = lost;
+        this.site = site;
+        this.lost = new TreeSet<>(lost);
         RecoveryStatus own = local.status();
         int self = own.getSurvey().getNodeId();
         if (lost.contains(self)) {
             throw new RecoveryException(
                     "node " + self + " is named as lost, but this is its configuration: run the command on a survivor");
+        }
+        if (isInOtherSite(self, own.getSurvey())) {
+            throw new RecoveryException("node " + self + " is not in site " + site);
         }
         survivors.put(self, local);
         statuses.put(self, own);
@@ -73,10 +93,40 @@ public final class Coordinator {
         Set<Map.Entry<Integer, Endpoint>> tried = new HashSet<>();
         while (!untried.isEmpty()) {
             Map.Entry<Integer, Endpoint> node = untried.remove();
-            if (!lost.contains(node.getKey()) && !statuses.containsKey(node.getKey()) && tried.add(node)) {
+            boolean gone = lost.contains(node.getKey())
+                    || statuses.values().stream().anyMatch(status -> isInOtherSite(node.getKey(), status.getSurvey()));
+            if (!gone && !statuses.containsKey(node.getKey()) && tried.add(node)) {
                 survey(node.getKey(), node.getValue()).ifPresent(status -> untried.addAll(addresses(status)));
             }
         }
+    }
+
+    private boolean isInOtherSite(int id, RecoverySurvey survey) {
+        return !site.isEmpty()
+                && survey.getNodesList().stream()
+                        .anyMatch(node -> node.getId() == id && !node.getSite().equals(site));
+    }
+
+    /** Once a promotion is done, the metadata no longer lists the lost nodes, so a repeated command takes them from its plan. */
+    private void loseOtherSite(RecoverySurvey metadata) {
+        List<Integer> listed =
+                metadata.getNodesList().stream().map(RecoveryNode::getId).toList();
+        List<Integer> others =
+                listed.stream().filter(node -> isInOtherSite(node, metadata)).toList();
+        RecoveryPlan last =
+                Objects.requireNonNull(statuses.get(metadata.getNodeId())).getLast();
+        lost.addAll(others);
+        if (others.isEmpty() && last.getPromotedSite().equals(site)) {
+            lost.retainAll(listed);
+            if (lost.isEmpty()) {
+                lost.addAll(last.getLostNodesList());
+            }
+        }
+    }
+
+    /** Lets the waiting survivors go, after a preview or a refusal. */
+    public void release() {
+        survivors.values().forEach(Survivor::release);
     }
 
     /** How many entries {@link #propose} has copied to a survivor, from another or from the tier's store. */
@@ -88,6 +138,9 @@ public final class Coordinator {
     public Proposal propose() {
         Optional<RecoveryPlan> interrupted = interrupted();
         if (interrupted.isPresent()) {
+            if (!site.isEmpty()) {
+                lost.addAll(interrupted.get().getLostNodesList());
+            }
             interrupted.get().getSurvivorsList().forEach(survivor -> requireUnlessLost(survivor.getNodeId()));
             return new Proposal(interrupted.get(), Stage.INTERRUPTED);
         }
@@ -97,6 +150,9 @@ public final class Coordinator {
         SortedMap<Integer, RecoverySurvey> surveys = new TreeMap<>();
         statuses.forEach((node, status) -> surveys.put(node, status.getSurvey()));
         RecoverySurvey metadata = Planner.newestMetadata(surveys);
+        if (!site.isEmpty()) {
+            loseOtherSite(metadata);
+        }
         SortedMap<Integer, RecoveryNode> nodes = new TreeMap<>();
         metadata.getNodesList().forEach(node -> nodes.put(node.getId(), node));
         Optional<RecoveryPlan> repeated = statuses.values().stream()
@@ -116,7 +172,8 @@ public final class Coordinator {
         }
         nodes.keySet().forEach(this::requireUnlessLost);
         RecoveryPlan plan = Planner.plan(surveys, lost);
-        boolean needed = plan.getGroupsList().stream().anyMatch(Coordinator::needsRecovery)
+        boolean needed = !plan.getPromotedSite().isEmpty()
+                || plan.getGroupsList().stream().anyMatch(Coordinator::needsRecovery)
                 || statuses.values().stream().anyMatch(RecoveryStatus::hasPending);
         if (!needed) {
             throw new RecoveryException(
@@ -124,7 +181,9 @@ public final class Coordinator {
                             + surveys.keySet()
                             + ". Start them, and replace the others as docs/operations/recovery.md describes");
         }
-        return new Proposal(plan, Stage.PLANNED);
+        // The second plan of a promotion during which a survivor died belongs to that promotion too.
+        return new Proposal(
+                site.isEmpty() ? plan : plan.toBuilder().setPromotedSite(site).build(), Stage.PLANNED);
     }
 
     private static boolean needsRecovery(RecoveryGroup group) {
@@ -186,7 +245,29 @@ public final class Coordinator {
         boolean willRun = proposal.stage() == Stage.PLANNED
                 && (allowEmpty || emptyPartitions(proposal.plan()) == 0)
                 && statuses.values().stream().allMatch(status -> status.getNeededBytes() <= status.getRoomBytes());
-        return willRun && completeBetterLogs(true) ? propose() : proposal;
+        if (!willRun) {
+            return proposal;
+        }
+        boolean filled = fillIncompleteCopies();
+        return completeBetterLogs(true) || filled ? propose() : proposal;
+    }
+
+    /** Gives an incomplete copy that continues what the tier's store has of its missing entries. Returns whether there were any. */
+    private boolean fillIncompleteCopies() {
+        Set<Integer> changed = new HashSet<>();
+        for (Copies found : Copies.of(
+                        statuses.keySet().stream().map(this::surveyOf).toList())
+                .values()) {
+            for (int node : found.salvaged().nodes(copy -> Copies.isUsable(copy) && copy.getMissingEntries() > 0)) {
+                long copied = GapRepair.copyArchived(survivor(node), survivor(node), found.on(node));
+                if (copied > 0) {
+                    repaired += copied;
+                    changed.add(node);
+                }
+            }
+        }
+        changed.forEach(node -> statuses.put(node, survivor(node).status()));
+        return !changed.isEmpty();
     }
 
     private static long emptyPartitions(RecoveryPlan plan) {
@@ -233,7 +314,7 @@ public final class Coordinator {
             throw new RecoveryException("the interrupted recovery from the loss of nodes " + plan.getLostNodesList()
                     + " is finished: repeat the command to see the plan for nodes " + lost);
         }
-        survivors.values().forEach(Survivor::release);
+        release();
     }
 
     /** The metadata group comes first in both. */
@@ -291,7 +372,8 @@ public final class Coordinator {
         }
         throw RecoveryException.unreachable("node " + node + " does not answer"
                 + (failure == null ? "" : " (" + failure.getMessage() + ")")
-                + ": run raftmq recover --wait on it, or name it in --lost-nodes if its data is gone");
+                + (site.isEmpty() ? ": run raftmq recover --wait on it" : ": start it")
+                + ", or name it in --lost-nodes if its data is gone");
     }
 
     private void checkGone(int id, SortedMap<Integer, RecoveryNode> nodes) {
@@ -302,6 +384,10 @@ public final class Coordinator {
         }
         for (String address : List.of(node.getClient(), node.getRaft())) {
             if (!address.isEmpty() && network.answers(Endpoint.parse(address))) {
+                if (!site.isEmpty() && !node.getSite().equals(site)) {
+                    throw new RecoveryException("node " + id + " of site " + node.getSite() + " answers at " + address
+                            + ": stop that site or cut it off first, or use raftmq site switch");
+                }
                 throw new RecoveryException("node " + id + " is named as lost, but " + address
                         + " answers. If it has its data," + " remove it from --lost-nodes; otherwise stop it");
             }

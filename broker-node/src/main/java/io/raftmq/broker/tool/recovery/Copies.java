@@ -64,6 +64,32 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
         return new Copies(decided);
     }
 
+    /** Unless a copy is usable, the incomplete one with the longest log becomes so. The entries that it lacks are given up. */
+    Copies salvaged() {
+        SortedMap<Integer, RecoveryCopy> decided = new TreeMap<>(byNode);
+        if (nodes(Copies::isUsable).isEmpty()) {
+            nodes(RecoveryCopy::getSalvageable).stream()
+                    .max(Comparator.comparingLong(this::lastReceived))
+                    .ifPresent(node -> decided.put(
+                            node, on(node).toBuilder().clearUnusable().build()));
+        }
+        return new Copies(decided);
+    }
+
+    /** The incomplete copies that have no entry beyond the source's. Their states may be ahead of it, so they cannot follow it. */
+    List<Integer> supersededBy(int source) {
+        return nodes(copy -> !isUsable(copy)
+                        && !copy.getCorrupt()
+                        && (copy.getMissingEntries() > 0 || copy.getTopicUid() == GroupId.METADATA.topicUid()))
+                .stream()
+                .filter(node -> lastReceived(node) <= lastReceived(source))
+                .toList();
+    }
+
+    private long lastReceived(int node) {
+        return on(node).getLastIndex() - on(node).getMissingEntries();
+    }
+
     /** A node that has applied an entry which the source has lost and not applied. It loses less, once it has the source's log. */
     Optional<Integer> better(int source) {
         RecoveryCopy log = on(source);
@@ -111,6 +137,11 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
      * In a minority the first does not imply the second: a deposed leader's entry may have a higher term than the committed one.
      */
     Optional<Integer> source() {
+        return source(node -> true);
+    }
+
+    /** The same, preferring certain nodes among equal logs. */
+    Optional<Integer> source(Predicate<Integer> preferred) {
         return mostApplied()
                 .flatMap(certain ->
                         nodes(copy -> isUsable(copy)
@@ -120,7 +151,8 @@ record Copies(SortedMap<Integer, RecoveryCopy> byNode) {
                                         .thenComparingLong(node -> on(node).getLastIndex())
                                         .thenComparing(node -> on(node).getMember())
                                         .thenComparingLong(
-                                                node -> -on(node).getLoss().getUnappliedEntries())));
+                                                node -> -on(node).getLoss().getUnappliedEntries())
+                                        .thenComparing(preferred::test)));
     }
 
     /** Whether a usable copy can follow the source's log without replaying an entry that is given up. */

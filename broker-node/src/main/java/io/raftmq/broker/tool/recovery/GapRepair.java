@@ -32,8 +32,10 @@ final class GapRepair {
     static long copy(Survivor donor, Survivor target, RecoverySurvey survey) {
         long copied = 0;
         for (RecoveryCopy copy : survey.getCopiesList()) {
-            for (RecoveryGap gap : copy.getGapsList()) {
-                copied += copy(donor, target, gap);
+            if (copy.getMissingEntries() == 0) { // a preview must leave an incomplete copy to its leader
+                for (RecoveryGap gap : copy.getGapsList()) {
+                    copied += copy(donor, target, gap);
+                }
             }
         }
         return copied;
@@ -48,12 +50,18 @@ final class GapRepair {
                 .collect(Collectors.toSet());
         long copied = 0;
         for (RecoveryCopy copy : survey.getCopiesList()) {
-            if (usable.contains(new GroupId(copy.getTopicUid(), copy.getPartition()))) {
-                for (RecoveryGap gap : copy.getGapsList()) {
-                    copied += copy(
-                            donor, target, gap.toBuilder().setFromArchive(true).build());
-                }
+            if (copy.getMissingEntries() == 0
+                    && usable.contains(new GroupId(copy.getTopicUid(), copy.getPartition()))) {
+                copied += copyArchived(donor, target, copy);
             }
+        }
+        return copied;
+    }
+
+    static long copyArchived(Survivor donor, Survivor target, RecoveryCopy copy) {
+        long copied = 0;
+        for (RecoveryGap gap : copy.getGapsList()) {
+            copied += copy(donor, target, gap.toBuilder().setFromArchive(true).build());
         }
         return copied;
     }

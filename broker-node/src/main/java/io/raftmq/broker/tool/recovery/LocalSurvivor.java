@@ -36,6 +36,7 @@ public final class LocalSurvivor implements Survivor {
     private final RecoveryFiles files;
     private final StoppedStore store;
     private final Runnable beforeWrite;
+    private final TierStore tier;
     private final ArchivedEntries archive;
 
     /** @param beforeWrite run before each change on disk; tests crash there */
@@ -49,8 +50,8 @@ public final class LocalSurvivor implements Survivor {
         this.files = files;
         this.store = store;
         this.beforeWrite = beforeWrite;
-        this.archive = new ArchivedEntries(
-                store, TierStore.open(config, new TierCounters(), () -> image().orElse(MetadataImage.EMPTY)));
+        this.tier = TierStore.open(config, new TierCounters(), () -> image().orElse(MetadataImage.EMPTY));
+        this.archive = new ArchivedEntries(store, tier);
     }
 
     @Override
@@ -114,6 +115,9 @@ public final class LocalSurvivor implements Survivor {
         beforeWrite.run();
         files.start();
         store.acceptDamage();
+        if (!plan.getPromotedSite().isEmpty()) {
+            new MissingChunks(store, tier).upload(plan, node());
+        }
         for (RecoveryGroup group : plan.getGroupsList()) {
             apply(plan, group);
         }
@@ -140,6 +144,9 @@ public final class LocalSurvivor implements Survivor {
             store.erase(id);
         } else if (group.getUsableList().contains(node())) {
             store.revive(id);
+            if (group.hasLoss()) {
+                store.gaps().scanFrom(id, 1); // an interrupted attempt may have written tombstones
+            }
             Losses.giveUp(store, id, voters);
         }
         if (group.getSetAsideList().contains(node())) {

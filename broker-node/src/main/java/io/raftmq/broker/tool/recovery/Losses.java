@@ -2,7 +2,6 @@ package io.raftmq.broker.tool.recovery;
 
 import io.raftmq.broker.partition.PartitionSalvage;
 import io.raftmq.broker.partition.model.group.OffsetRange;
-import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.client.wire.proto.RecoveryLoss;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.state.ImageStore;
@@ -77,9 +76,9 @@ final class Losses {
         });
     }
 
-    /** The consumer groups as they will be once this node's log is committed up to {@code lastIndex}. */
-    static GroupStandings groups(StoppedStore store, GroupId id, long lastIndex) {
-        return partition(store, id, lastIndex, DRY_RUN).groups();
+    /** The partition as it will be once this node's log is committed up to {@code lastIndex}. */
+    static PartitionSalvage partition(StoppedStore store, GroupId id, long lastIndex) {
+        return partition(store, id, lastIndex, DRY_RUN);
     }
 
     private static PartitionSalvage partition(StoppedStore store, GroupId id, long lastIndex, StateWriter out) {

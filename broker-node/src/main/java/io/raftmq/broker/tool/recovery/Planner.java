@@ -27,14 +27,17 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Decides from the survivors' surveys how each Raft group continues. Pure: the same surveys give the same plan. */
 final class Planner {
     private static final int SUFFIX_BYTES = 4;
+    private static final int MAX_METADATA_VOTERS = 5;
 
     private final SortedMap<Integer, RecoverySurvey> surveys;
     private final SortedMap<GroupId, Copies> copies;
     private final RecoverySurvey metadata;
+    private final SurvivingSites sites;
 
     /** The survivors' Raft names, by node id. */
     private final SortedMap<Integer, String> peers = new TreeMap<>();
@@ -46,6 +49,7 @@ final class Planner {
         this.surveys = surveys;
         this.copies = Copies.of(surveys.values());
         this.metadata = newestMetadata(surveys);
+        this.sites = new SurvivingSites(metadata, surveys.keySet());
     }
 
     /**
@@ -81,6 +85,7 @@ final class Planner {
         RecoveryPlan.Builder plan = RecoveryPlan.newBuilder()
                 .setOldClusterId(metadata.getClusterId())
                 .addAllLostNodes(lost)
+                .setPromotedSite(sites.promoted())
                 .addAllAdopted(ForgottenGroups.among(surveys.values(), metadata));
         surveys.values().forEach(survey -> plan.addSurvivors(survivor(survey)));
         plan.addGroups(
@@ -88,7 +93,11 @@ final class Planner {
         Set<Long> topics = new HashSet<>();
         for (RecoveryPlacement placement : metadata.getPartitionsList()) {
             Copies found = copies.remove(new GroupId(placement.getTopicUid(), placement.getPartition()));
-            plan.addGroups(group(placement, found == null ? Copies.NONE : found.revived(placement.getTerm())));
+            plan.addGroups(group(
+                    placement,
+                    found == null
+                            ? Copies.NONE
+                            : found.revived(placement.getTerm()).salvaged()));
             topics.add(placement.getTopicUid());
         }
         copies.forEach((id, found) -> {
@@ -127,7 +136,7 @@ final class Planner {
                 .findFirst()
                 .orElseThrow(() -> new RecoveryException("the data directory of node " + survey.getNodeId()
                         + " is not the one that the metadata on node " + metadata.getNodeId()
-                        + " knows: check its data.dir, or stop it and name it as lost"));
+                        + " knows: check its data.dir, or stop it and name it as lost if the metadata lists its id"));
         peers.put(survey.getNodeId(), peer);
         return RecoverySurvivor.newBuilder()
                 .setNodeId(survey.getNodeId())
@@ -147,10 +156,24 @@ final class Planner {
                     .setGoesOffline(!placement.getOffline())
                     .build();
         }
-        found.source().ifPresentOrElse(source -> continueFrom(source, found, group), () -> startEmpty(found, group));
+        Predicate<Integer> home = sites.home(placement);
+        found.source(home)
+                .ifPresentOrElse(
+                        source -> {
+                            continueFrom(source, found, group);
+                            if (!metadata.getActiveSite().isEmpty()) {
+                                handleIncompleteCopies(found, group);
+                            }
+                            if (!sites.promoted().isEmpty()) {
+                                promoteLearners(placement, found, group);
+                            }
+                        },
+                        () -> startEmpty(found, home, group));
         if (placement.getTopicUid() != GroupId.METADATA.topicUid()) {
             if (group.getOutcome() != RecoveryOutcome.RECOVERY_COMPLETE) {
-                group.addAllSetAside(found.nodes(copy -> !Copies.isUsable(copy)));
+                found.nodes(copy -> !Copies.isUsable(copy)).stream()
+                        .filter(node -> !group.getCopiedAgainList().contains(node))
+                        .forEach(group::addSetAside);
             }
             group.addAllTargets(targets(placement, found, group));
         }
@@ -185,6 +208,7 @@ final class Planner {
                 .setAfterIndex(log.getLastIndex())
                 .setCertainEndOffset(certain.getEndOffset())
                 .setCertainTimeMs(certain.getTimeMs())
+                .setLogEndOffset(log.getLogEndOffset())
                 .setLaterEntries(Math.max(
                         0,
                         log.getLastIndex()
@@ -196,12 +220,41 @@ final class Planner {
                 .forEach(group::addVoters);
     }
 
+    private static void handleIncompleteCopies(Copies found, RecoveryGroup.Builder group) {
+        RecoveryCopy log = found.on(group.getSource());
+        group.setIncomplete(!log.getMember() || log.getMissingEntries() > 0);
+        if (log.getMissingEntries() > 0) { // its state's offset and time say nothing about its messages
+            group.clearCertainTimeMs();
+            log.getLoss().getOffsetsList().stream()
+                    .findFirst()
+                    .ifPresent(lost -> group.setCertainEndOffset(lost.getFirst()));
+        }
+        if (group.getOutcome() != RecoveryOutcome.RECOVERY_COMPLETE) {
+            group.addAllCopiedAgain(found.supersededBy(group.getSource()));
+        }
+    }
+
+    /** Learners with a complete copy vote from the start, so that new entries do not depend on one disk. */
+    private static void promoteLearners(RecoveryPlacement placement, Copies found, RecoveryGroup.Builder group) {
+        int wanted = placement.getTopicUid() == GroupId.METADATA.topicUid()
+                ? MAX_METADATA_VOTERS
+                : placement.getNodesCount();
+        for (int node : group.getUsableList()) {
+            if (group.getVotersCount() < wanted
+                    && found.on(node).getMember()
+                    && !group.getVotersList().contains(node)) {
+                group.addVoters(node);
+            }
+        }
+    }
+
     private boolean isMajority(List<Integer> nodes, List<String> voters) {
         return nodes.stream().map(peers::get).filter(voters::contains).count() > voters.size() / 2;
     }
 
-    private void startEmpty(Copies found, RecoveryGroup.Builder group) {
+    private void startEmpty(Copies found, Predicate<Integer> home, RecoveryGroup.Builder group) {
         surveys.keySet().stream()
+                .filter(home)
                 .filter(node -> !found.byNode().containsKey(node))
                 .min(Comparator.comparing(node -> emptyStarts.getOrDefault(node, 0)))
                 .ifPresentOrElse(
@@ -216,15 +269,27 @@ final class Planner {
 
     /** As many replicas as before. A lost one's place goes to a voter that the metadata does not list, or stays vacant. */
     private List<Integer> targets(RecoveryPlacement placement, Copies found, RecoveryGroup.Builder group) {
+        Predicate<Integer> home = sites.home(placement);
         Deque<Integer> unlisted = new ArrayDeque<>(group.getVotersList());
+        unlisted.removeIf(home.negate());
         unlisted.removeAll(placement.getNodesList());
         List<Integer> unusable = found.nodes(RecoveryCopy::getCorrupt);
+        Predicate<Integer> able = node -> peers.containsKey(node)
+                && !unusable.contains(node)
+                && !group.getSetAsideList().contains(node);
+        if (group.getSource() != 0
+                && unlisted.isEmpty()
+                && placement.getNodesList().stream().noneMatch(able)) {
+            // Only the standby has a copy. It leads until a node of the active site has taken over.
+            unlisted.add(peers.keySet().stream()
+                    .filter(able.and(home))
+                    .min(Comparator.comparing(node -> emptyStarts.getOrDefault(node, 0)))
+                    .orElse(group.getSource()));
+            emptyStarts.merge(unlisted.element(), 1, Integer::sum);
+        }
         List<Integer> targets = new ArrayList<>();
         for (int node : placement.getNodesList()) {
-            boolean stays = peers.containsKey(node)
-                    && !unusable.contains(node)
-                    && !group.getSetAsideList().contains(node);
-            targets.add(stays ? node : unlisted.isEmpty() ? Replica.UNKNOWN_NODE : unlisted.remove());
+            targets.add(able.test(node) ? node : unlisted.isEmpty() ? Replica.UNKNOWN_NODE : unlisted.remove());
         }
         return targets;
     }

@@ -37,10 +37,17 @@ public final class RecoveryReport {
             RecoveryOutcome.RECOVERY_FORGOTTEN,
             "the surviving metadata does not know this partition. Its data stays on disk for raftmq dump."));
 
+    private static final String RESTORE =
+            "If you have a backup, restore the empty and offline partitions before any producer starts:"
+                    + " raftmq restore STORE --topic TOPIC --partition N.";
+
     private RecoveryReport() {}
 
     public static String text(RecoveryPlan plan) {
         StringBuilder text = new StringBuilder();
+        if (!plan.getPromotedSite().isEmpty()) {
+            text.append("new active site: %s%n".formatted(plan.getPromotedSite()));
+        }
         text.append("lost nodes: %s; surviving nodes: %s%n".formatted(plan.getLostNodesList(), survivors(plan)));
         text.append(
                 ROW.formatted("TOPIC", "PARTITION", "OUTCOME", "FROM", "LAST CERTAIN OFFSET", "CERTAIN TIME", "NOTES"));
@@ -62,6 +69,11 @@ public final class RecoveryReport {
                     "LOST: no survivor can read these entries. They are given up, and consumers skip their messages.%n"
                             .formatted());
         }
+        if (!plan.getPromotedSite().isEmpty() && plan.getGroupsList().stream().anyMatch(RecoveryGroup::getArchived)) {
+            text.append(
+                    "Archived messages are kept if this site's tier.store or logs have them. Afterwards, raftmq node scrub lists the missing objects.%n"
+                            .formatted());
+        }
         if (plan.getAdoptedCount() > 0) {
             text.append(
                     "The metadata has lost these consumer groups, which are registered again with their progress; check their settings: %s%n"
@@ -79,6 +91,9 @@ public final class RecoveryReport {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         plan.getLostNodesList().forEach(json.putArray("lostNodes")::add);
         survivors(plan).forEach(json.putArray("survivors")::add);
+        if (!plan.getPromotedSite().isEmpty()) {
+            json.put("promotedSite", plan.getPromotedSite());
+        }
         json.put("raisedFeatureLevel", plan.getRaisedLevel());
         ForgottenGroups.names(plan).forEach(json.putArray("groupsRegisteredAgain")::add);
         ArrayNode partitions = json.putArray("partitions");
@@ -91,6 +106,8 @@ public final class RecoveryReport {
                             .put("topicUid", group.getTopicUid())
                             .put("partition", group.getPartition())
                             .put("lastCertainOffset", group.getCertainEndOffset() - 1)
+                            .put("firstReusedOffset", Math.max(group.getCertainEndOffset(), group.getLogEndOffset()))
+                            .put("incompleteCopy", group.getIncomplete())
                             .put("certainTimeMs", group.getCertainTimeMs());
             row.put("outcome", outcome(group.getOutcome()))
                     .put("fromNode", group.getSource() == 0 ? -1 : group.getSource())
@@ -123,14 +140,22 @@ public final class RecoveryReport {
 
     /** What the operator does once the plan has been carried out. */
     public static String nextSteps(RecoveryPlan plan) {
-        boolean lost = plan.getGroupsList().stream()
+        return needsRestore(plan)
+                ? "Start the surviving nodes. " + RESTORE + " Then restart all clients."
+                : "Start the surviving nodes, and restart all clients.";
+    }
+
+    /** The same after {@code site promote}, whose nodes start by themselves. */
+    public static String nextStepsAfterPromotion(RecoveryPlan plan) {
+        return (needsRestore(plan) ? RESTORE + " " : "")
+                + "Restart the native clients. Keep the lost nodes down until their data directories are moved aside.";
+    }
+
+    private static boolean needsRestore(RecoveryPlan plan) {
+        return plan.getGroupsList().stream()
                 .map(RecoveryGroup::getOutcome)
                 .anyMatch(outcome ->
                         outcome == RecoveryOutcome.RECOVERY_EMPTY || outcome == RecoveryOutcome.RECOVERY_OFFLINE);
-        return lost
-                ? "Start the surviving nodes. If you have a backup, restore the empty and offline partitions before any producer starts:"
-                        + " raftmq restore STORE --topic TOPIC --partition N. Then restart all clients."
-                : "Start the surviving nodes, and restart all clients.";
     }
 
     private static String outcome(RecoveryOutcome outcome) {
@@ -139,8 +164,11 @@ public final class RecoveryReport {
 
     private static String notes(RecoveryGroup group) {
         List<String> notes = new ArrayList<>();
+        if (group.getIncomplete()) {
+            notes.add("the copy is incomplete");
+        }
         if (group.hasLoss()) {
-            notes.add(describe(group.getLoss()));
+            notes.add(describe(group.getLoss(), group.getIncomplete() ? "missing" : "corrupt"));
         }
         if (group.getCopiedAgainCount() > 0) {
             notes.add("copied again to nodes " + group.getCopiedAgainList());
@@ -154,9 +182,9 @@ public final class RecoveryReport {
         return String.join("; ", notes);
     }
 
-    private static String describe(RecoveryLoss loss) {
+    private static String describe(RecoveryLoss loss, String cause) {
         List<String> parts =
-                new ArrayList<>(List.of("LOST: " + Counts.of(loss.getEntries(), "corrupt entry", "corrupt entries")));
+                new ArrayList<>(List.of("LOST: " + Counts.of(loss.getEntries(), cause + " entry", cause + " entries")));
         if (loss.getOffsetsCount() > 0) {
             parts.add(loss.getOffsetsList().stream()
                     .map(range -> range.getFirst() + (range.getLast() > range.getFirst() ? "-" + range.getLast() : ""))

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.PartitionSalvage;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.client.wire.proto.RecoveryConsumer;
 import io.raftmq.client.wire.proto.RecoveryCopy;
@@ -30,6 +31,9 @@ import java.util.Set;
 
 /** Describes a stopped node's store. The same store always gives the same survey. */
 final class Surveys {
+    /** How many entries that never arrived a node may give up. Each takes a tombstone, in the log and on the heap. */
+    private static final long MAX_MISSING_ENTRIES = 250_000;
+
     private Surveys() {}
 
     static RecoverySurvey of(Identity identity, StoppedStore store) {
@@ -38,11 +42,20 @@ final class Surveys {
                 .setDirectory(identity.directory().toString())
                 .setClusterId(identity.clusterId())
                 .setSupportedLevel(FeatureLevel.SUPPORTED);
+        long tombstonesLeft = MAX_MISSING_ENTRIES;
         for (GroupId id : store.groups()) {
-            RecoveryCopy.Builder copy = copy(id, store.replica(id));
+            boolean hasSites = !survey.getActiveSite().isEmpty(); // the metadata comes first
+            RecoveryCopy.Builder copy = copy(id, store.replica(id, hasSites));
             if (Copies.isUsable(copy.build())) {
                 try {
                     readState(id, store, copy, survey);
+                    long missing = hasSites ? store.missingAfterSnapshot(id) : 0;
+                    if (missing > 0) {
+                        copy.setUnusable("it has a snapshot, but " + missing + " of its entries have not arrived")
+                                .setMissingEntries(missing)
+                                .setSalvageable(missing <= tombstonesLeft);
+                        tombstonesLeft -= copy.getSalvageable() ? missing : 0;
+                    }
                 } catch (UnreadableRecordException newerVersion) {
                     throw newerVersion;
                 } catch (RuntimeException e) {
@@ -78,7 +91,9 @@ final class Surveys {
             copy.setArchived(partition.archive().archivedTo() > 0
                     || !ArchivedEntries.unappliedChunks(store, id, copy.getLastIndex())
                             .isEmpty());
-            survey.addAllConsumers(ForgottenGroups.in(id.topicUid(), Losses.groups(store, id, copy.getLastIndex())));
+            PartitionSalvage atLogEnd = Losses.partition(store, id, copy.getLastIndex());
+            copy.setLogEndOffset(atLogEnd.endOffset());
+            survey.addAllConsumers(ForgottenGroups.in(id.topicUid(), atLogEnd.groups()));
         }
     }
 
