@@ -356,6 +356,9 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>@{jacoco.args} ${test.jvm.jit} ${test.jvm.flags} -Dtest.fork=${surefire.forkNumber}</argLine>
+            <environmentVariables>
+              <TEST_RAFTMQ_FIXED_DISK>true</TEST_RAFTMQ_FIXED_DISK>
+            </environmentVariables>
             <forkCount>${test.forks}</forkCount>
             <groups>${test.tags}</groups>
             <skipTests>${test.surefire.skip}</skipTests>
@@ -372,6 +375,9 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${test.jvm.jit} ${test.jvm.flags}</argLine>
+            <environmentVariables>
+              <TEST_RAFTMQ_FIXED_DISK>true</TEST_RAFTMQ_FIXED_DISK>
+            </environmentVariables>
             <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>${test.limits}</configurationParameters>

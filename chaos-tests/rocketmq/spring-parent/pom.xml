@@ -110,6 +110,9 @@
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
                 <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</argLine>
+                <environmentVariables>
+                  <TEST_RAFTMQ_FIXED_DISK>true</TEST_RAFTMQ_FIXED_DISK>
+                </environmentVariables>
                 <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
                 <systemPropertyVariables>
                   <raftmq.deploy>${project.basedir}/../../../deploy</raftmq.deploy>

@@ -1,4 +1,5 @@
 package io.raftmq.chaos.helm;
+import io.raftmq.client.objectstore.FileSystemSize;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -131,6 +132,7 @@ final class LocalPods implements AutoCloseable {
         environment.put("RAFTMQ_COMMAND", DEPLOY.resolve("raftmq").toString());
         environment.put("RAFTMQ_LIB", lib.toString());
         environment.put("RAFTMQ_NO_BUILD", "1");
+        environment.put(FileSystemSize.TEST_VARIABLE, "true");
         environment.put("RAFTMQ_CLASS_CACHE", "off"); // each run has a new class path, and would build it again
         environment.put(
                 "JAVA_TOOL_OPTIONS",

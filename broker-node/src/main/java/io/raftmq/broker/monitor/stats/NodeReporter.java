@@ -1,4 +1,5 @@
 package io.raftmq.broker.monitor.stats;
+import io.raftmq.client.objectstore.FileSystemSize;
 
 import io.raftmq.broker.metrics.Elections;
 import io.raftmq.client.wire.Build;
@@ -95,11 +96,11 @@ final class NodeReporter {
     }
 
     TrafficReport traffic(TrafficRequest request) {
-        File directory = node.config().dataDir().toFile();
+        FileSystemSize size = FileSystemSize.of(node.config().dataDir().toFile());
         return partitions
                 .traffic(request)
-                .setDiskTotalBytes(directory.getTotalSpace())
-                .setDiskFreeBytes(directory.getUsableSpace())
+                .setDiskTotalBytes(size.totalBytes())
+                .setDiskFreeBytes(size.usableBytes())
                 .setDiskUsedPercent(node.disk().usedPercent())
                 .setStartedMs(startedMs)
                 .build();
@@ -120,13 +121,13 @@ final class NodeReporter {
 
     private void addDisk(NodeReport.Builder report) {
         StoreStats store = node.store().stats();
-        File directory = node.config().dataDir().toFile();
+        FileSystemSize size = FileSystemSize.of(node.config().dataDir().toFile());
         report.setDiskUsedPercent(node.disk().usedPercent())
                 .setDiskFull(node.disk().refusesSends())
                 .setDisk(node.pressure().state().toBuilder()
                         .addAllEarlyDeletions(node.counters().earlyDeletions().outsideLedgers()))
-                .setDiskTotalBytes(directory.getTotalSpace())
-                .setDiskFreeBytes(directory.getUsableSpace())
+                .setDiskTotalBytes(size.totalBytes())
+                .setDiskFreeBytes(size.usableBytes())
                 .setDiskStalledMs(node.store().diskStalledMillis())
                 .setLogBytes(store.logBytes())
                 .setStateBytes(store.stateBytes());

@@ -1,4 +1,5 @@
 package io.raftmq.broker.replica.host;
+import io.raftmq.client.objectstore.FileSystemSize;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,11 +9,11 @@ import java.nio.file.Path;
 public record FileSystemSpace(Path directory) implements DiskWatch.DiskSpace {
     @Override
     public long totalBytes() throws IOException {
-        return Files.getFileStore(directory).getTotalSpace();
+        return FileSystemSize.of(Files.getFileStore(directory)).totalBytes();
     }
 
     @Override
     public long usableBytes() throws IOException {
-        return Files.getFileStore(directory).getUsableSpace();
+        return FileSystemSize.of(Files.getFileStore(directory)).usableBytes();
     }
 }

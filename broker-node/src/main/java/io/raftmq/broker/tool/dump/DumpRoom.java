@@ -1,4 +1,5 @@
 package io.raftmq.broker.tool.dump;
+import io.raftmq.client.objectstore.FileSystemSize;
 
 import java.io.File;
 import java.io.IOException;
@@ -21,8 +22,8 @@ final class DumpRoom {
                 || !Files.getAttribute(output, "unix:dev").equals(Files.getAttribute(data, "unix:dev"))) {
             return Long.MAX_VALUE;
         }
-        File disk = data.toFile();
-        return Math.max(SMALL_OUTPUT, disk.getUsableSpace() - disk.getTotalSpace() / 100 * (100 - maxPercent));
+        FileSystemSize disk = FileSystemSize.of(data.toFile());
+        return Math.max(SMALL_OUTPUT, disk.usableBytes() - disk.totalBytes() / 100 * (100 - maxPercent));
     }
 
     /** The temporary files are gone before the node can start, so they may take all free space. */

@@ -68,6 +68,10 @@ public final class Broker implements AutoCloseable {
         if (scripts.equals(DEPLOY) && Arrays.stream(settings).noneMatch(each -> each.startsWith(PAUSE_TOLERANCE))) {
             start.addAll(List.of("--set", PAUSE_TOLERANCE + "10s"));
         }
+        if (!scripts.equals(DEPLOY)) {
+            // A release sees how full the host's disk really is.
+            start.addAll(List.of("--set", "disk.trim.percent=99", "--set", "disk.refuse.percent=100"));
+        }
         if (FORCED_LOOPS != null) {
             start.addAll(List.of("--set", SEVERAL_LOOPS));
         }

@@ -1,4 +1,5 @@
 package io.raftmq.client.cli.backup;
+import io.raftmq.client.objectstore.FileSystemSize;
 
 import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.objectstore.BadBackupException;
@@ -115,8 +116,8 @@ public final class BackupRun {
         List<NodeReport> nodes = cluster.reports();
         StoreRoom room = StoreRoom.of(
                 store.toString(),
-                disk.getTotalSpace(),
-                disk::getUsableSpace,
+                FileSystemSize.of(disk).totalBytes(),
+                () -> FileSystemSize.of(disk).usableBytes(),
                 nodes,
                 cluster::trimPercent,
                 cluster.timeout());
