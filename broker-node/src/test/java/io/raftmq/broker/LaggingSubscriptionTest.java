@@ -23,6 +23,7 @@ import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.meta.record.FeatureLevel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -94,7 +95,8 @@ class LaggingSubscriptionTest {
     void theFirstReceiveWithEachFilterWaitsForTheLeaders() throws Exception {
         subscribe("workers", "a");
         GatewayServices node = cluster.node(1).services();
-        Worker worker = new Worker("worker", node, node.loops().next(), new CopyOnWriteArrayList<>());
+        Worker worker = new Worker(
+                "worker", node, node.loops().next(), new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
         GroupStart start = new GroupStart(StartFrom.START_EARLIEST, 0, false);
         LeaseConsumer consumer =
                 new LeaseConsumer(worker, "workers", new Profile(start, LeaseTerms.TERMS_DEFAULT, 1 << 20, 0, true, 0));
@@ -103,6 +105,9 @@ class LaggingSubscriptionTest {
             assertThat(worker.receive(consumer, filter)).startsWith("leader knows", "receive");
             assertThat(worker.receive(consumer, filter)).containsOnly("receive");
         }
+        assertThat(worker.timeouts())
+                .as("a slow leader gets as long as the client waits")
+                .allMatch(timeout -> timeout.toMinutes() > 0);
     }
 
     private static SubscribeResponse subscribe(String group, String filter) throws Exception {
@@ -113,7 +118,8 @@ class LaggingSubscriptionTest {
     }
 
     /** Records when a watch ends and when a receive begins. */
-    private record Worker(String id, GatewayServices node, EventLoop loop, List<String> events) implements LeaseClient {
+    private record Worker(String id, GatewayServices node, EventLoop loop, List<String> events, List<Duration> timeouts)
+            implements LeaseClient {
         List<String> receive(LeaseConsumer consumer, String filter) throws Exception {
             events.clear();
             Demand demand = new Demand(Map.of("orders", filter), 1, 1, 60_000, 0, 120_000);
@@ -145,6 +151,7 @@ class LaggingSubscriptionTest {
                 return call(request).whenComplete((response, thrown) -> events.add("leader knows"));
             }
             events.add("receive");
+            timeouts.add(request.timeout());
             return call(request);
         }
     }

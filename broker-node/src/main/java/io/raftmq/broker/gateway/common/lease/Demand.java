@@ -9,6 +9,7 @@ import java.util.Map;
  * @param laneRun how many messages of one message group it may get
  * @param invisibleMs or {@link #RENEWED}
  * @param graceMs how long after its wait it may go on retrying a partition that is electing a leader
+ * @param overtimeMs how long after its wait the client still takes a response; a slow leader gets that long
  * @param partition the only one to receive from, or {@link #ALL}
  */
 public record Demand(
@@ -18,6 +19,7 @@ public record Demand(
         int invisibleMs,
         long waitMs,
         long graceMs,
+        long overtimeMs,
         int partition) {
     public static final int ALL = -1;
 
@@ -26,7 +28,7 @@ public record Demand(
 
     public Demand(
             Map<String, String> filters, int maxMessages, int laneRun, int invisibleMs, long waitMs, long graceMs) {
-        this(filters, maxMessages, laneRun, invisibleMs, waitMs, graceMs, ALL);
+        this(filters, maxMessages, laneRun, invisibleMs, waitMs, graceMs, graceMs, ALL);
     }
 
     public boolean isRenewed() {

@@ -41,7 +41,7 @@ public final class Receive {
     /** All members hear of a message and one gets it, so the others pause before they watch again. */
     private static final int WATCH_DELAY_MS = 20;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final long MIN_TIMEOUT_MS = 5_000;
 
     /** Long enough to follow one leader hint. */
     private static final Duration ONE_RETRY = Duration.ofMillis(1);
@@ -220,10 +220,12 @@ public final class Receive {
                 .setLaneRun(demand.laneRun())
                 .setTerms(consumer.profile().expiry())
                 .build();
+        // Giving up before the client does would hide what the leader still leases.
+        long timeoutMs = Math.max(MIN_TIMEOUT_MS, demand.overtimeMs() + Math.min(0, leftMs));
         var unused = client.poll(
                         Request.of(ApiKey.RECEIVE, request)
                                 .into(memory)
-                                .withTimeout(TIMEOUT)
+                                .withTimeout(Duration.ofMillis(timeoutMs))
                                 .retryingFor(leftMs <= 0 && failures.size() == 1 ? ONE_RETRY : Duration.ZERO),
                         this::isWanted)
                 .thenAccept(response -> received(source, request, response))

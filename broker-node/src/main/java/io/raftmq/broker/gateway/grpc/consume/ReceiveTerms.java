@@ -40,6 +40,7 @@ record ReceiveTerms(
     private static final long MARGIN_MS = 500;
 
     private static final long MAX_GRACE_MS = 5_000;
+    private static final long MAX_OVERTIME_MS = 20_000;
 
     /** @param deadlineMs the time left until the client gives up */
     static ReceiveTerms of(ReceiveMessageRequest request, long deadlineMs, int featureLevel) {
@@ -83,13 +84,15 @@ record ReceiveTerms(
     /** A push consumer's threads would process the messages of a message group side by side, so it gets one at a time. */
     Demand demand(String currentFilter, int maxMessages, long pausedMs, long deadlineMs) {
         long leftMs = Math.max(0, waitMs - pausedMs);
-        long graceMs = Math.max(0, Math.min(MAX_GRACE_MS, deadlineMs - MARGIN_MS - leftMs));
+        long overtimeMs = Math.max(0, Math.min(MAX_OVERTIME_MS, deadlineMs - MARGIN_MS - leftMs));
         return new Demand(
                 Map.of(topic.getName(), currentFilter),
                 maxMessages,
                 isPush() ? 1 : batchSize,
                 isPush() ? Demand.RENEWED : invisibleMs,
                 leftMs,
-                graceMs);
+                Math.min(MAX_GRACE_MS, overtimeMs),
+                overtimeMs,
+                Demand.ALL);
     }
 }

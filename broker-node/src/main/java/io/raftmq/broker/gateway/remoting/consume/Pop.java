@@ -46,6 +46,7 @@ record Pop(Command request, String group, String topic, Demand demand, long born
                 invisibleMs(request, MIN_INVISIBLE_MS),
                 Math.max(0, Math.min(MAX_WAIT_MS, request.number("pollTime", 0))),
                 GRACE_MS,
+                GRACE_MS,
                 queue < 0 ? Demand.ALL : queue);
         long bornMs = request.number("bornTime", 0);
         return new Pop(

@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.grpc.proto.FilterType;
 import io.raftmq.broker.gateway.grpc.proto.MessageQueue;
 import io.raftmq.broker.gateway.grpc.proto.ReceiveMessageRequest;
 import io.raftmq.broker.gateway.grpc.proto.Resource;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReceiveTermsTest {
@@ -25,6 +26,11 @@ class ReceiveTermsTest {
         assertThat(ReceiveTerms.of(request.build(), 3_000, 4).waitMs()).isEqualTo(2_500);
         assertThat(ReceiveTerms.of(request.build(), 6_000, 4).waitMs()).isEqualTo(3_000);
         assertThat(ReceiveTerms.of(request.build(), 100, 4).waitMs()).isZero();
+
+        ReceiveTerms terms = ReceiveTerms.of(request.build(), 60_000, 4);
+        assertThat(Stream.of(3_000L, 13_000L, Long.MAX_VALUE)
+                        .map(deadline -> terms.demand("*", 1, 0, deadline).overtimeMs()))
+                .containsExactly(0L, 9_500L, 20_000L);
     }
 
     @Test
