@@ -89,6 +89,7 @@ class TierIT {
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void killsAndOutagesLoseNothingAndLeaveNoOrphan() throws Exception {
+        long began = System.nanoTime();
         startWorkloads();
         Random random = new Random(SEED);
         List<Fault> turn = new ArrayList<>();
@@ -102,7 +103,7 @@ class TierIT {
 
         workloads.parallelStream().forEach(Workload::settle);
         for (String topic : client.admin().listTopics()) {
-            probe.awaitNoOrphans(topic);
+            probe.awaitNoOrphans(topic, Duration.ofNanos(System.nanoTime() - began));
         }
         // After the cleanup, so that the checkers would miss an object that it should have kept.
         for (Workload workload : workloads) {

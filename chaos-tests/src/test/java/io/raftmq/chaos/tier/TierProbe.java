@@ -68,12 +68,16 @@ public record TierProbe(Admin admin, List<String> nodes, TestStore store) {
         });
     }
 
-    /** Waits until each partition of an idle topic has objects, and they form one chain. */
-    public void awaitNoOrphans(String topic) throws Exception {
+    /**
+     * Waits until each partition of an idle topic has objects, and they form one chain.
+     *
+     * @param age of the topic. Listings come at doubling intervals, so the next may be that far away
+     */
+    public void awaitNoOrphans(String topic, Duration age) throws Exception {
         awaitUploaded(topic);
         TopicDescription description = admin.describeTopic(topic).orElseThrow();
         for (TopicDescription.Partition partition : description.partitions()) {
-            awaitNone("anomalies in the archive of " + topic, () -> {
+            awaitNone("anomalies in the archive of " + topic, TIMEOUT.plus(age), () -> {
                 Set<String> keys = keys(description.uid(), partition.partition());
                 return keys.isEmpty() ? List.of("no object for " + partition) : ChunkKey.anomalies(keys);
             });
@@ -119,10 +123,14 @@ public record TierProbe(Admin admin, List<String> nodes, TestStore store) {
 
     /** Waits until nothing remains, and otherwise fails with what does. */
     public static void awaitNone(String what, Callable<Collection<?>> remaining) throws Exception {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        awaitNone(what, TIMEOUT, remaining);
+    }
+
+    private static void awaitNone(String what, Duration timeout, Callable<Collection<?>> remaining) throws Exception {
+        long deadline = System.nanoTime() + timeout.toNanos();
         for (Collection<?> left; !(left = remaining.call()).isEmpty(); Thread.sleep(250)) {
             if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError(what + " after " + TIMEOUT + ": " + left);
+                throw new AssertionError(what + " after " + timeout + ": " + left);
             }
         }
     }

@@ -94,6 +94,13 @@ class CheckedProducerTest {
                 .partition();
         assertThat(Stream.generate(begin).limit(4)).containsExactlyInAnyOrder(0, 1, 2, 3);
 
+        Await.until("six begin within a second", () -> checkGathering(begin));
+    }
+
+    /** False if the host was too slow to tell: after a second the partition counts as stalled, and the next takes over. */
+    private boolean checkGathering(Supplier<Integer> begin) {
+        var sentBefore = cluster.count(ApiKey.PRODUCE);
+        long began = System.nanoTime();
         CompletableFuture<Void> stored = new CompletableFuture<>();
         cluster.broker(1).script(frame -> frame.api() == ApiKey.PRODUCE ? new Fault.Hold(stored) : null);
         Queue<Integer> partitions = new ConcurrentLinkedQueue<>();
@@ -104,11 +111,15 @@ class CheckedProducerTest {
                     "it waits for its half message",
                     () -> Arrays.toString(thread.getStackTrace()).contains("CompletableFuture.waitingGet"));
         }
+        boolean stalled = Duration.ofNanos(System.nanoTime() - began).toSeconds() > 0;
         stored.complete(null);
-
         Await.until("all are stored", () -> partitions.size() == 6);
+        if (stalled) {
+            return false;
+        }
         assertThat(partitions).containsOnly(partitions.element());
-        assertThat(cluster.count(ApiKey.PRODUCE)).isEqualTo(4 + 2);
+        assertThat(cluster.count(ApiKey.PRODUCE)).isEqualTo(sentBefore + 2);
+        return true;
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.raftmq.client.cli.backup;
-import io.raftmq.client.objectstore.FileSystemSize;
 
 import io.raftmq.client.admin.BackupCalls;
 import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.objectstore.DirectoryStore;
+import io.raftmq.client.objectstore.FileSystemSize;
 import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.wire.proto.AlterUserRequest;
 import io.raftmq.client.wire.proto.BackupManifest;

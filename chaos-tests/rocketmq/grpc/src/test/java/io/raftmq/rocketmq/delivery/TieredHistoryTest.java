@@ -28,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,14 +134,11 @@ class TieredHistoryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 33, 99})
-    @SuppressWarnings("deprecation")
     void messagesAreFoundByKey(int percent) throws Exception {
         int number = MESSAGES * percent / 100;
         assertThat(numbers(admin.find(MessageQuery.byKey(TOPIC, "key-" + number))))
                 .containsExactly(number);
-        assertThat(site.classicClient()
-                        .queryMessage(TOPIC, "key-" + (number + 1), 8, 0, Long.MAX_VALUE)
-                        .getMessageList())
+        assertThat(queryOnceLoaded("key-" + (number + 1)))
                 .map(message -> numberOf(new String(message.getBody(), UTF_8)))
                 .containsOnly(number + 1);
         String page = TierProbe.get(
@@ -147,6 +146,23 @@ class TieredHistoryTest {
         assertThat(new ObjectMapper().readTree(page).findValuesAsText("body"))
                 .map(TieredHistoryTest::numberOf)
                 .containsExactly(number + 2);
+    }
+
+    /** A load of more than two seconds gives SYSTEM_BUSY, which the classic client reports as no message. */
+    @SuppressWarnings("deprecation")
+    private static List<MessageExt> queryOnceLoaded(String key) throws Exception {
+        List<MessageExt> found = new ArrayList<>();
+        TierProbe.awaitNone("the query's failure", () -> {
+            try {
+                found.addAll(site.classicClient()
+                        .queryMessage(TOPIC, key, 8, 0, Long.MAX_VALUE)
+                        .getMessageList());
+                return List.of();
+            } catch (MQClientException loading) {
+                return List.of(loading);
+            }
+        });
+        return found;
     }
 
     @ParameterizedTest
