@@ -217,12 +217,12 @@ class TierReadTest {
     }
 
     @Test
-    void anEntryThatWasGivenUpBeforeItsUploadIsSkipped(@TempDir Path dir) throws Exception {
+    void anEntryThatWasGivenUpBeforeItsUploadIsSkippedAndCanBeSentAgain(@TempDir Path dir) throws Exception {
         try (TierCluster own = TierCluster.start(dir, 1)) {
             TestCluster cluster = own.cluster();
             own.createTopic("orders", 1, TopicSettings.defaults());
             try (Orders before = Orders.at(cluster.node(1))) {
-                before.send("orders", 0, 3);
+                assertThat(duplicates(before)).containsOnly(false);
             }
             cluster.stop(1);
             LogDamage.flipAByteOf("orders#1.", cluster.directory(1).resolve("store/log"));
@@ -237,6 +237,26 @@ class TierReadTest {
             }
             assertThat(cluster.node(1).view().counters().tier().readRequests.sum())
                     .isPositive();
+
+            cluster.restartWith(1, Map.of());
+            own.failStore();
+            try (Orders again = Orders.at(cluster.node(1))) {
+                assertThat(duplicates(again)).containsExactly(true, false, true);
+                assertThat(duplicates(again)).containsOnly(true);
+            }
+        }
+    }
+
+    /** Sends three orders with dedupe keys, and tells which were duplicates. */
+    private static List<Boolean> duplicates(Orders orders) {
+        try (Producer producer = orders.client().producer()) {
+            return IntStream.range(0, 3)
+                    .mapToObj(number -> Message.builder("orders")
+                            .dedupeKey("k" + number)
+                            .body(Orders.body("orders", number) + " ".repeat(600))
+                            .build())
+                    .map(message -> producer.send(message).duplicate())
+                    .toList();
         }
     }
 

@@ -114,6 +114,10 @@ class TierUploadTest {
         send("idle", 1, 10);
         tier.awaitArchived("idle");
         List<Chunk> before = chunks(idle);
+        // What the cleanup asks for when it takes a slow upload for an interrupted one.
+        tier.nodes()
+                .forEach(
+                        node -> node.view().tier().uploadNow(idle, before.get(0).firstIndex()));
         send("off", 2, 50_000);
         send("clock", 1, 10);
         tier.awaitArchived("clock");
@@ -171,13 +175,18 @@ class TierUploadTest {
             Nodes.await("the failed check", () -> store.lastFailure().contains("mounted"));
             // The second trim is a round later, so this node has had the time for the first.
             for (int round = 0; round < 2; round++) {
+                // A replica that lags behind a trim would get a snapshot instead of the message.
+                tier.blockStore();
                 send("unmounted", 1, 20_000);
+                long sent = 20_000L * (round + 1);
+                Nodes.await("the message in its log", () -> replica(stray, id).logBytes() > sent);
+                tier.restoreStore();
                 Nodes.await("local retention", () -> figure(id, Archive::localBytes) == 0);
                 long cut = figure(id, Archive::localFrom);
                 Nodes.await(
                         "another node's trim", () -> replica(stray % 3 + 1, id).firstIndex() >= cut);
             }
-            Nodes.await("both messages in its log", () -> replica(stray, id).logBytes() > 40_000);
+            assertThat(replica(stray, id).logBytes()).isGreaterThan(40_000);
             assertThat(mount).doesNotExist();
         } finally {
             Files.createSymbolicLink(mount, tier.storeDirectory());
@@ -202,7 +211,10 @@ class TierUploadTest {
         return tier.onLeader(id, machine -> machine.archive().liveChunks(0, 1_000));
     }
 
-    private static RaftGroup replica(int node, GroupId id) {
+    private static RaftGroup replica(int node, GroupId id) throws Exception {
+        Nodes.await(
+                "the replica",
+                () -> tier.cluster().node(node).view().store().group(id).isPresent());
         return tier.cluster().node(node).view().store().group(id).orElseThrow();
     }
 

@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.decide.TierDecider;
 import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -34,7 +35,8 @@ public final class TestTier {
     /** Archives all applied entries. */
     public Chunk upload() {
         Chunk chunk = chunk(p.machine.archive().nextIndex(), p.index);
-        assertThat(p.committed(p.leader.tier().decideArchived(chunk, p.now))).isTrue();
+        assertThat(p.committed(p.leader.tier().decideArchived(chunk, List.of(), p.now)))
+                .isTrue();
         return chunk;
     }
 
@@ -73,7 +75,10 @@ public final class TestTier {
             case 5, 6 -> carry(p.leader.planCarry(p.machine.queueRaftIndex(), 1L << 40, true, p.now));
             default -> {
                 if (first <= p.index) {
-                    tier.decideArchived(chunk(first, random.nextLong(first, p.index + 1)), p.now);
+                    tier.decideArchived(
+                            chunk(first, random.nextLong(first, p.index + 1)),
+                            first % 2 == 0 ? List.of(first) : List.of(),
+                            p.now);
                 }
             }
         }

@@ -28,7 +28,7 @@ class TierTest {
     }
 
     private Decision<Boolean> list(long first, long last) {
-        return p.leader.tier().decideArchived(tier.chunk(first, last), p.now);
+        return p.leader.tier().decideArchived(tier.chunk(first, last), List.of(), p.now);
     }
 
     private void produce(int batches) {
@@ -85,8 +85,8 @@ class TierTest {
         p.committed(list(1, 2));
         p.machine.stopLeading();
         EntryBuilder entry = new EntryBuilder(0, p.now, 0);
-        entry.add(new TierRecord.Archived(3, tier.chunk(4, 4), 8, 0));
-        entry.add(new TierRecord.Archived(2, tier.chunk(2, 3), 6, 0));
+        entry.add(new TierRecord.Archived(3, tier.chunk(4, 4), List.of(), 8, 0));
+        entry.add(new TierRecord.Archived(2, tier.chunk(2, 3), List.of(), 6, 0));
         entry.add(new TierRecord.KeepLocalFrom(new ArchiveTotals.Boundary(4, 6, 0)));
         entry.add(new TierRecord.DropChunks(1, 2));
         assertThat(p.commit(entry.build(), p.term + 1)).isTrue();

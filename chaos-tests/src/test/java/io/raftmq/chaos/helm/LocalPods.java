@@ -1,9 +1,9 @@
 package io.raftmq.chaos.helm;
-import io.raftmq.client.objectstore.FileSystemSize;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftmq.client.objectstore.FileSystemSize;
 import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.monitor.stats;
-import io.raftmq.client.objectstore.FileSystemSize;
 
 import io.raftmq.broker.metrics.Elections;
+import io.raftmq.client.objectstore.FileSystemSize;
 import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.RefusalRows;
 import io.raftmq.client.wire.proto.ConnectionCount;
@@ -16,7 +16,6 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.raft.Scrubber;
-import java.io.File;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;

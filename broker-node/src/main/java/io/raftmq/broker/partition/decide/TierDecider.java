@@ -41,7 +41,7 @@ public final class TierDecider {
     }
 
     /** Lists an uploaded chunk of applied entries. False if it overlaps the archive, or would leave out an entry that is needed. */
-    public Decision<Boolean> decideArchived(Chunk chunk, long nowMs) {
+    public Decision<Boolean> decideArchived(Chunk chunk, List<Long> lost, long nowMs) {
         Decision.Refused<Boolean> refused = pipeline.refused();
         if (refused != null) {
             return refused;
@@ -54,7 +54,7 @@ public final class TierDecider {
             return new Decision.Done<>(false);
         }
         ArchiveTotals.Boundary end = boundary(chunk.lastIndex() + 1);
-        return propose(new TierRecord.Archived(archivedTo, chunk, end.offset(), end.queuedBytes()), true, nowMs);
+        return propose(new TierRecord.Archived(archivedTo, chunk, lost, end.offset(), end.queuedBytes()), true, nowMs);
     }
 
     /** Applies the local retention to what is archived. A limit of -1 is none. */

@@ -2,7 +2,9 @@ package io.raftmq.broker.partition.format;
 
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
+import io.raftmq.broker.partition.model.tier.ChunkRow;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** The bodies of {@link TierRecord}s. */
 final class TierCodec {
@@ -10,7 +12,10 @@ final class TierCodec {
 
     static int write(TierRecord record, ByteSink to) {
         if (record instanceof TierRecord.Archived r) {
-            write(r.chunk(), to.varint(r.previousTo()).varint(r.chunk().firstIndex()))
+            write(
+                            r.chunk(),
+                            r.lost(),
+                            to.varint(r.previousTo()).varint(r.chunk().firstIndex()))
                     .varint(r.endOffset())
                     .varint(r.queuedBytes());
             return RecordType.ARCHIVED;
@@ -25,13 +30,16 @@ final class TierCodec {
     }
 
     /** Writes all but the first index, which a row has in its key. */
-    static ByteSink write(Chunk chunk, ByteSink to) {
-        return to.varint(chunk.lastIndex())
+    static ByteSink write(Chunk chunk, List<Long> lost, ByteSink to) {
+        to.varint(chunk.lastIndex())
                 .varint(chunk.lastTerm())
                 .varint(chunk.size())
                 .raw(ByteBuffer.wrap(chunk.sha256Bytes()))
                 .raw(ByteBuffer.wrap(chunk.origin().clusterHashBytes()))
-                .i64(chunk.origin().topicUid());
+                .i64(chunk.origin().topicUid())
+                .varint(lost.size());
+        lost.forEach(to::varint);
+        return to;
     }
 
     static void write(ArchiveTotals.Boundary boundary, ByteSink to) {
@@ -41,7 +49,8 @@ final class TierCodec {
     static TierRecord read(int type, ByteSource from) {
         return switch (type) {
             case RecordType.ARCHIVED ->
-                new TierRecord.Archived(from.varint(), chunk(from.varint(), from), from.varint(), from.varint());
+                new TierRecord.Archived(
+                        from.varint(), chunk(from.varint(), from), lost(from), from.varint(), from.varint());
             case RecordType.KEEP_LOCAL_FROM -> new TierRecord.KeepLocalFrom(boundary(from));
             default -> new TierRecord.DropChunks(from.varint(), from.varint());
         };
@@ -59,6 +68,14 @@ final class TierCodec {
         } catch (IllegalArgumentException e) {
             throw new UnreadableEntryException("the chunk at index " + firstIndex + " is malformed", e);
         }
+    }
+
+    static List<Long> lost(ByteSource from) {
+        Long[] indexes = new Long[from.varint(0, ChunkRow.MAX_LOST)];
+        for (int i = 0; i < indexes.length; i++) {
+            indexes[i] = from.varint();
+        }
+        return List.of(indexes);
     }
 
     static ArchiveTotals.Boundary boundary(ByteSource from) {

@@ -27,7 +27,7 @@ public final class TierLayout {
     }
 
     public static byte[] value(ChunkRow row) {
-        return TierCodec.write(row.chunk(), new ByteSink(96))
+        return TierCodec.write(row.chunk(), row.lost(), new ByteSink(96))
                 .varint(row.bytesBefore())
                 .varint(row.deadSinceMs())
                 .toArray();
@@ -35,7 +35,8 @@ public final class TierLayout {
 
     public static ChunkRow row(byte[] key, byte[] value) {
         ByteSource from = new ByteSource(value);
-        ChunkRow row = new ChunkRow(TierCodec.chunk(StateKeys.longOf(key), from), from.varint(), from.varint());
+        ChunkRow row = new ChunkRow(
+                TierCodec.chunk(StateKeys.longOf(key), from), TierCodec.lost(from), from.varint(), from.varint());
         from.end();
         return row;
     }

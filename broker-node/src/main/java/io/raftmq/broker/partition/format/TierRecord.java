@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.format;
 
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
+import java.util.List;
 
 /** A change of the partition's archive. Needs feature level 4. */
 public sealed interface TierRecord extends PartitionRecord {
@@ -9,10 +10,12 @@ public sealed interface TierRecord extends PartitionRecord {
      * Lists an uploaded chunk.
      *
      * @param previousTo the record has no effect unless the archive ends here. Nothing refers to entries between it and the chunk
+     * @param lost the indexes of the chunk's entries that were given up
      * @param endOffset the queue's end after the chunk's last entry
      * @param queuedBytes the bytes that had joined the queue by then
      */
-    record Archived(long previousTo, Chunk chunk, long endOffset, long queuedBytes) implements TierRecord {}
+    record Archived(long previousTo, Chunk chunk, List<Long> lost, long endOffset, long queuedBytes)
+            implements TierRecord {}
 
     /** Replicas may delete earlier entries. No effect if it moves backwards, or beyond the first unarchived entry. */
     record KeepLocalFrom(ArchiveTotals.Boundary from) implements TierRecord {}

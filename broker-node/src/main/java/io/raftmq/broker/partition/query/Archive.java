@@ -114,6 +114,12 @@ public final class Archive {
         return row != null && row.isLive() && row.chunk().contains(index) ? row.chunk() : null;
     }
 
+    /** Whether the entry had been given up when it was archived. */
+    public boolean isLost(long index) {
+        ChunkRow row = index <= archivedTo() ? floor(index) : null;
+        return row != null && row.lost().contains(index);
+    }
+
     /** The live or dead chunk with this entry, or null. */
     public @Nullable Chunk listedChunkOf(long index) {
         ChunkRow row = floor(index);

@@ -15,7 +15,7 @@ final class TierReplay {
         ArchiveTotals totals = state.head.archive();
         if (record instanceof TierRecord.Archived r) {
             if (r.previousTo() == totals.archivedTo() && r.chunk().firstIndex() > totals.archivedTo()) {
-                put(new ChunkRow(r.chunk(), totals.added().bytes(), 0), state);
+                put(new ChunkRow(r.chunk(), r.lost(), totals.added().bytes(), 0), state);
                 state.head.archive(totals.withAdded(r.chunk(), r.endOffset(), r.queuedBytes()));
             }
         } else if (record instanceof TierRecord.KeepLocalFrom r) {
@@ -40,7 +40,7 @@ final class TierReplay {
             totals = totals.withRemoved(row.chunk());
         }
         for (ChunkRow row : rows(totals.dead().lastIndex(), record.deadThrough(), state)) {
-            put(new ChunkRow(row.chunk(), row.bytesBefore(), Math.max(1, timeMs)), state);
+            put(new ChunkRow(row.chunk(), row.lost(), row.bytesBefore(), Math.max(1, timeMs)), state);
             totals = totals.withDead(row.chunk());
         }
         state.head.archive(totals);

@@ -15,7 +15,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.GroupId;
 import java.io.IOException;
 import java.util.HexFormat;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -36,7 +36,7 @@ public final class TierStore {
     private final GuardedStore store;
     private volatile @Nullable ArchiveCache cache;
     private final Supplier<MetadataImage> image;
-    private volatile Consumer<GroupId> uploader = id -> {};
+    private volatile ObjLongConsumer<GroupId> uploader = (id, index) -> {};
 
     /** Does not touch the store. Without a registry no marker is written. */
     public TierStore(
@@ -101,10 +101,15 @@ public final class TierStore {
 
     /** Has a partition that is led here upload its unarchived messages, whatever their size and age. Does not block. */
     public void uploadNow(GroupId id) {
-        uploader.accept(id);
+        uploadNow(id, Long.MAX_VALUE);
     }
 
-    public void onUploadNow(Consumer<GroupId> listener) {
+    /** The same, unless the archive has reached an index by then. */
+    public void uploadNow(GroupId id, long throughIndex) {
+        uploader.accept(id, throughIndex);
+    }
+
+    public void onUploadNow(ObjLongConsumer<GroupId> listener) {
         uploader = listener;
     }
 

@@ -1,6 +1,6 @@
 package io.raftmq.broker.replica.host;
-import io.raftmq.client.objectstore.FileSystemSize;
 
+import io.raftmq.client.objectstore.FileSystemSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

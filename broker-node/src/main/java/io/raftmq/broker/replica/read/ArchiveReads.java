@@ -163,10 +163,10 @@ public final class ArchiveReads {
         return LostBatches.isKnown(located, group) || (!lost.isEmpty() && lost.contains(located.raftIndex()));
     }
 
-    /** Also finds local entries that nobody has read. It loads nothing, because sends use it. */
+    /** Also finds entries that nobody has read. It loads nothing, because sends use it. */
     public boolean looksLost(QueueEntry batch) {
         QueueEntry located = machine.messages().located(batch);
-        return LostBatches.lookUp(located, group) || lost.contains(located.raftIndex());
+        return LostBatches.lookUp(located, group) || machine.archive().isLost(located.raftIndex());
     }
 
     /** See {@link BatchReader#send}. A batch that is not readable fails the call with an error that is retried. */

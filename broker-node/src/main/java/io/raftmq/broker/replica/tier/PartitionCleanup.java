@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /** Deletes one partition's expired chunks and orphaned objects, during one leadership. Blocks; used by one thread. */
@@ -19,14 +20,14 @@ final class PartitionCleanup {
     private final ArchiveLeader leader;
     private final CleanupStore store;
     private final String ownPrefix;
-    private final Runnable uploadNow;
+    private final LongConsumer uploadNow;
     private final Backoff listings;
     private final long deleteFromMs;
 
     /** The objects above the archive's end at the last listing. */
     private Set<String> uncommitted = Set.of();
 
-    PartitionCleanup(ArchiveLeader leader, CleanupStore store, String ownPrefix, Runnable uploadNow, long nowMs) {
+    PartitionCleanup(ArchiveLeader leader, CleanupStore store, String ownPrefix, LongConsumer uploadNow, long nowMs) {
         this.leader = leader;
         this.store = store;
         this.ownPrefix = ownPrefix;
@@ -91,8 +92,8 @@ final class PartitionCleanup {
 
     /** An object above the archive's end must stay until an upload passes it. None would come if the partition is idle or its tier is off. */
     private boolean repeatInterruptedUpload(List<String> keys) throws ArchiveLeader.Unavailable, InterruptedException {
-        long archivedTo = leader.read((archive, nowMs) -> archive.archivedTo());
         long next = leader.read((archive, nowMs) -> archive.nextIndex());
+        long archivedTo = leader.read((archive, nowMs) -> archive.archivedTo());
         long applied = leader.appliedIndex();
         Set<String> before = uncommitted;
         uncommitted = keys.stream()
@@ -100,7 +101,8 @@ final class PartitionCleanup {
                 .collect(Collectors.toSet());
         boolean interrupted = next <= applied && !Collections.disjoint(before, uncommitted);
         if (interrupted) {
-            uploadNow.run();
+            // The upload may only be slow. Once it is committed, this request has no effect.
+            uploadNow.accept(next);
         }
         return interrupted;
     }

@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -27,7 +27,7 @@ final class PartitionUploader {
 
     private final PartitionRuntime partition;
     private final Shared node;
-    private final AtomicBoolean urgent = new AtomicBoolean();
+    private final AtomicLong urgentTo = new AtomicLong();
     private volatile LocalRetention local = LocalRetention.OFF;
     private volatile long nextCheckNanos = System.nanoTime();
     private volatile boolean stopped;
@@ -58,11 +58,11 @@ final class PartitionUploader {
         stopped = true;
     }
 
-    /** Visits the loop only if something has changed or is due. */
-    void tick(LocalRetention setting, boolean uploadNow) {
+    /** Visits the loop only if something has changed or is due. An upload is due unless the archive has reached {@code uploadTo}. */
+    void tick(LocalRetention setting, long uploadTo) {
         long applied = partition.status().appliedIndex();
         boolean changed = !setting.equals(local) || (setting.isOn() && applied != checkedIndex);
-        boolean asked = uploadNow && urgent.compareAndSet(false, true);
+        boolean asked = uploadTo > 0 && urgentTo.getAndAccumulate(uploadTo, Math::max) == 0;
         if (changed || asked || System.nanoTime() - nextCheckNanos >= 0) {
             local = setting;
             checkedIndex = applied;
@@ -80,8 +80,11 @@ final class PartitionUploader {
         if (!local.isOn()) {
             flushTo = 0;
         }
-        if (urgent.getAndSet(false)) {
-            flushTo = local.isOn() ? applied : archive.nextIndex();
+        long askedTo = urgentTo.getAndSet(0);
+        if (askedTo > archive.archivedTo()) {
+            flushTo = Math.max(
+                    flushTo,
+                    local.isOn() ? Math.min(applied, Math.max(askedTo, archive.nextIndex())) : archive.nextIndex());
         } else if (local.isOn() && inFlight.isEmpty() && archive.hasUnarchived()) {
             long dueInMs = node.policy()
                     .dueInMs(local, archive.unarchivedBytes(), leader.nowMs() - archive.oldestUnarchivedMs());
@@ -110,7 +113,7 @@ final class PartitionUploader {
             if (oldest.abandoned) {
                 abandon(leader);
             } else if (stored != null) {
-                commit(leader, stored, Objects.requireNonNull(oldest.extent).full());
+                commit(leader, stored, Objects.requireNonNull(oldest.extent));
             }
         }
         if (leader.nowMs() < pausedUntilMs) {
@@ -147,8 +150,8 @@ final class PartitionUploader {
         }
     }
 
-    private void commit(LeaderContext leader, Chunk chunk, boolean full) {
-        Decision<Boolean> decision = leader.leader().tier().decideArchived(chunk, leader.nowMs());
+    private void commit(LeaderContext leader, Chunk chunk, Upload.Extent extent) {
+        Decision<Boolean> decision = leader.leader().tier().decideArchived(chunk, extent.lost(), leader.nowMs());
         if (decision instanceof Decision.Await<Boolean> proposed && proposed.answer()) {
             committing = true;
             proposed.entry().whenSettled(outcome -> {
@@ -156,7 +159,7 @@ final class PartitionUploader {
                 if (outcome == Outcome.APPLIED) {
                     inFlight.pollFirst();
                     pauseMs = 0;
-                    growth = full ? Math.max(0, growth - chunk.size()) : 0;
+                    growth = extent.full() ? Math.max(0, growth - chunk.size()) : 0;
                     partition.whileLeading(this::keepLocal);
                     partition.whileLeading(this::advance);
                 }

@@ -78,7 +78,8 @@ public final class TierCleanup implements AutoCloseable {
             GroupId id = leader.id();
             PartitionCleanup cleanup = cleanups.computeIfAbsent(
                     leader,
-                    same -> new PartitionCleanup(leader, store, tier.ownPrefix(id), () -> tier.uploadNow(id), nowMs()));
+                    same -> new PartitionCleanup(
+                            leader, store, tier.ownPrefix(id), index -> tier.uploadNow(id, index), nowMs()));
             more |= attempt("partition " + id, () -> cleanup.run(nowMs()));
         }
         return more;

@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -49,7 +48,7 @@ public final class TierService implements AutoCloseable {
     private final Partitions partitions;
     private final Supplier<MetadataImage> image;
     private final PartitionUploader.Shared shared;
-    private final Set<GroupId> urgent = ConcurrentHashMap.newKeySet();
+    private final Map<GroupId, Long> urgent = new ConcurrentHashMap<>();
 
     /** One thread for the ticks, and one that may wait for the store. */
     private final ScheduledExecutorService timer = new ScheduledThreadPoolExecutor(
@@ -107,7 +106,7 @@ public final class TierService implements AutoCloseable {
     }
 
     public void start() {
-        tier.onUploadNow(urgent::add);
+        tier.onUploadNow((id, index) -> urgent.merge(id, index, Math::max));
         timer.execute(this::tick);
         var unused = timer.scheduleWithFixedDelay(this::watchStore, 0, TICK_MS, TimeUnit.MILLISECONDS);
     }
@@ -146,8 +145,8 @@ public final class TierService implements AutoCloseable {
     }
 
     private void visitLeaders() {
-        Set<GroupId> asked = Set.copyOf(urgent);
-        urgent.removeAll(asked);
+        Map<GroupId, Long> asked = Map.copyOf(urgent);
+        asked.forEach(urgent::remove);
         Map<PartitionRuntime, PartitionUploader> led = new HashMap<>();
         for (Topic topic : tieredTopics()) {
             for (int i = 0; i < topic.partitions(); i++) {
@@ -156,7 +155,7 @@ public final class TierService implements AutoCloseable {
                     PartitionUploader known = uploaders.remove(partition);
                     PartitionUploader uploader = known != null ? known : new PartitionUploader(partition, shared);
                     led.put(partition, uploader);
-                    uploader.tick(topic.config().localRetention(), asked.contains(partition.id()));
+                    uploader.tick(topic.config().localRetention(), asked.getOrDefault(partition.id(), 0L));
                 }
             }
         }

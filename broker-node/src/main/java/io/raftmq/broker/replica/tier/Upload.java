@@ -2,12 +2,16 @@ package io.raftmq.broker.replica.tier;
 
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The progress of one chunk: written by a thread of the {@link UploadPool}, read by the partition's loop. */
 final class Upload {
-    /** @param full whether it ended for lack of space, before the last applied entry */
-    record Extent(long lastIndex, int size, boolean full) {}
+    /**
+     * @param full whether it ended at a limit, before the last applied entry
+     * @param lost the indexes of its entries that were given up
+     */
+    record Extent(long lastIndex, int size, boolean full, List<Long> lost) {}
 
     final PartitionRuntime partition;
     final long firstIndex;

@@ -3,12 +3,16 @@ package io.raftmq.broker.replica.tier;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.metrics.TierCounters;
 import io.raftmq.broker.partition.model.tier.Chunk;
+import io.raftmq.broker.partition.model.tier.ChunkRow;
 import io.raftmq.broker.replica.archive.ChunkEntries;
 import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.client.objectstore.ChunkWriter;
+import io.raftmq.store.Tombstone;
 import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.raft.ReplicaExport;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -118,11 +122,17 @@ final class UploadPool implements AutoCloseable {
                 return false;
             }
             long applied = upload.partition.status().appliedIndex();
-            export.readRange(
-                    upload.firstIndex,
-                    Math.min(applied, upload.firstIndex + MAX_ENTRIES - 1),
-                    record -> writer.add(ChunkEntries.of(record)));
-            upload.extent = new Upload.Extent(writer.lastIndex(), writer.size(), writer.lastIndex() < applied);
+            List<Long> lost = new ArrayList<>();
+            export.readRange(upload.firstIndex, Math.min(applied, upload.firstIndex + MAX_ENTRIES - 1), record -> {
+                boolean isLost = Tombstone.is(record.payload());
+                boolean added = writer.add(ChunkEntries.of(record));
+                if (added && isLost) {
+                    lost.add(record.index());
+                }
+                return added && lost.size() < ChunkRow.MAX_LOST;
+            });
+            upload.extent = new Upload.Extent(
+                    writer.lastIndex(), writer.size(), writer.lastIndex() < applied, List.copyOf(lost));
             return true;
         } finally {
             reading.readLock().unlock();

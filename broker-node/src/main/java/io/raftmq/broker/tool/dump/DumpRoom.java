@@ -1,6 +1,6 @@
 package io.raftmq.broker.tool.dump;
-import io.raftmq.client.objectstore.FileSystemSize;
 
+import io.raftmq.client.objectstore.FileSystemSize;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

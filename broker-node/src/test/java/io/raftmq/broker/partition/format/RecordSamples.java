@@ -75,6 +75,7 @@ public final class RecordSamples {
             new TierRecord.Archived(
                     6,
                     new Chunk(7, 300, 2, 70_000, "ab".repeat(32), new Chunk.Origin("cd".repeat(16), 9)),
+                    List.of(8L, 299L),
                     500,
                     60_000),
             new TierRecord.KeepLocalFrom(new ArchiveTotals.Boundary(200, 400, 50_000)),

@@ -21,7 +21,7 @@ class CleanupTest {
     private PartitionCleanup cleanup = newLeader();
 
     private PartitionCleanup newLeader() {
-        return new PartitionCleanup(fake, store, FakeArchive.OWN_PREFIX, () -> uploadsAsked++, fake.partition.now);
+        return new PartitionCleanup(fake, store, FakeArchive.OWN_PREFIX, index -> uploadsAsked++, fake.partition.now);
     }
 
     private boolean runAfter(long ms) throws Exception {

@@ -14,6 +14,7 @@ import io.raftmq.client.objectstore.Sha256;
 import io.raftmq.store.GroupId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -56,7 +57,7 @@ final class FakeArchive implements ArchiveLeader, ObjectStore {
     }
 
     String archive(Chunk chunk) {
-        assertThat(partition.committed(partition.leader.tier().decideArchived(chunk, partition.now)))
+        assertThat(partition.committed(partition.leader.tier().decideArchived(chunk, List.of(), partition.now)))
                 .isTrue();
         return key(chunk);
     }
