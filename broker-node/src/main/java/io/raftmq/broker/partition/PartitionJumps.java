@@ -22,8 +22,16 @@ public final class PartitionJumps {
 
     /** The payload of a Raft entry that skips them. It must be the first data entry of its term, and needs feature level 3. */
     public static ByteBuffer entry() {
+        return entry(false);
+    }
+
+    /** @param reusesOffsets whether to record that messages at the end may be lost, which needs feature level 4 */
+    public static ByteBuffer entry(boolean reusesOffsets) {
         EntryBuilder entry = new EntryBuilder(0, 0, 0);
         entry.add(new PartitionRecord.SkipNumbers(NUMBERS));
+        if (reusesOffsets) {
+            entry.add(new RestoreRecord.ReuseOffsets());
+        }
         return entry.build();
     }
 

@@ -24,6 +24,10 @@ public final class ClusterLineage {
         return !one.equals(other) && root(one).equals(root(other));
     }
 
+    public static boolean isRecovered(String id) {
+        return !root(id).equals(id);
+    }
+
     private static String root(String id) {
         int dot = id.indexOf('.');
         return dot < 0 ? id : id.substring(0, dot);

@@ -16,6 +16,7 @@ import io.raftmq.client.wire.proto.ReadFence;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The offsets and {@linkplain QueueLocks queue locks} of classic groups. */
@@ -32,6 +33,7 @@ public final class ClassicDecider {
     private final GroupOpener opener;
     private final OffsetReads reads;
     private final TakeoverDecider takeover;
+    private final LostPositions lost;
 
     private final QueueLocks locks = new QueueLocks();
 
@@ -60,6 +62,7 @@ public final class ClassicDecider {
         this.applied = applied;
         this.opener = opener;
         this.takeover = takeover;
+        this.lost = new LostPositions(applied);
     }
 
     /**
@@ -263,6 +266,13 @@ public final class ClassicDecider {
         if (!rival.isEmpty()) {
             return fenced(name, rival);
         }
+        // A commit on a VIP port names no client, so it counts as far as any has pulled.
+        if (request.getAction() != ClassicAction.CLASSIC_OVERWRITE
+                && !queue.resetPending()
+                && lost.mayBeLost(request.getClientId(), request.getOffset(), queue, now.groupMs())
+                && !(request.getVipPort() && request.getOffset() <= pulledOffset(name))) {
+            return LostPositions.refusal(request.getOffset());
+        }
         FilterPositions split = splits.remove(name);
         long offset = Math.max(request.getOffset(), start);
         if (request.getAction() == ClassicAction.CLASSIC_OVERWRITE) {
@@ -278,7 +288,7 @@ public final class ClassicDecider {
         }
         boolean ignored = next.resetPending()
                 || (request.getAction() == ClassicAction.CLASSIC_ADVANCE && offset < queue.offset());
-        return store(name, ignored ? next : next.at(offset), version, now);
+        return store(name, ignored ? next : lost.expire(next.at(offset), now.groupMs()), version, now);
     }
 
     /**
@@ -288,7 +298,9 @@ public final class ClassicDecider {
     public Decision.@Nullable Refused<ClassicQueue> checkPull(ReadFence fence, long offset, Now now) {
         String name = fence.getGroup();
         if (fence.getClassic().getBroadcast()) {
-            return null;
+            return lost.arePossible(now.groupMs())
+                    ? lost.check(fence.getClassic(), offset, findForPull(name), now.groupMs())
+                    : null;
         }
         if (opener.isFull() && opener.find(name) == null) {
             return opener.tooManyGroups(); // its commits would be refused, and the client would not notice
@@ -298,10 +310,7 @@ public final class ClassicDecider {
             return new Decision.Refused<>(ErrorCode.POSITION_RESET, "group " + name + " has had other consumers", 0);
         }
         Decision.Refused<ClassicQueue> busy = pipeline.refused();
-        ClassicQueue queue = locks.live(
-                name,
-                busy == null ? find(name) : of(applied.groups.find(name, applied.head.logStart())),
-                now.leadingMs());
+        ClassicQueue queue = locks.live(name, findForPull(name), now.leadingMs());
         ClassicPull pull = fence.getClassic();
         boolean split = pull.hasFilters()
                 && (pull.getFilters().getSplit() || queue.marks().split());
@@ -343,7 +352,8 @@ public final class ClassicDecider {
             return fenced(name, rival);
         }
         if (!queue.resetPending()) {
-            return pull.getFromStart() && queue.offset() == CommittedOffset.NONE ? busy : null;
+            boolean unstarted = pull.getFromStart() && queue.offset() == CommittedOffset.NONE;
+            return unstarted && busy != null ? busy : lost.check(pull, offset, queue, now.groupMs());
         }
         if (busy != null) {
             return busy;
@@ -396,6 +406,32 @@ public final class ClassicDecider {
         }
     }
 
+    /** Whether pulls need {@link #verifyWithPull}. */
+    public boolean verifiesClients(long groupMs) {
+        return lost.arePossible(groupMs);
+    }
+
+    /** Records that a client's position is not from before a recovery. */
+    public void verifyWithPull(ReadFence fence, long offset, long version, Now now) {
+        String name = fence.getGroup();
+        String client = fence.getClassic().getClientId();
+        if (client.isEmpty()
+                || pipeline.refused() != null
+                || takeover.isOfOtherKind(opener.find(name), ClassicQueue.EPOCH)) {
+            return;
+        }
+        ClassicQueue queue = locks.live(name, find(name), now.leadingMs());
+        if (lost.isUnverified(client, queue, now.groupMs())
+                && lost.check(fence.getClassic(), offset, queue, now.groupMs()) == null) {
+            store(name, queue.with(lost.verify(client, queue.marks())), version, now);
+        }
+    }
+
+    /** The offset from which the client may know messages that a recovery has lost. */
+    public OptionalLong reusedFrom(String client, ClassicQueue queue, long groupMs) {
+        return lost.isUnverified(client, queue, groupMs) ? OptionalLong.of(lost.firstDoubtful()) : OptionalLong.empty();
+    }
+
     /** Stores the offset that a pull carries, unless the group committed less than a second ago. */
     public void commitWithPull(ReadFence fence, long version, Now now) {
         ClassicPull pull = fence.getClassic();
@@ -441,6 +477,10 @@ public final class ClassicDecider {
         return new Decision.Await<>(
                 reads.commit(group, wanted.offset(), by, new CommitOffset(group.number(), wanted.stored()), time),
                 wanted);
+    }
+
+    private ClassicQueue findForPull(String name) {
+        return pipeline.refused() == null ? find(name) : of(applied.groups.find(name, applied.head.logStart()));
     }
 
     private ClassicQueue find(String name) {

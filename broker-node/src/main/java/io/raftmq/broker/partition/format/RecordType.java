@@ -23,6 +23,7 @@ public final class RecordType {
     static final int PAUSE_DEADLINES = 105;
     static final int RESUME_DEADLINES = 106;
     static final int REWIND_CLASSIC = 107;
+    static final int REUSE_OFFSETS = 108;
     static final int RELEASE = 20;
     static final int FORGET_HELD = 21;
     static final int CARRY = 22;
@@ -136,7 +137,7 @@ public final class RecordType {
             case RELEASE_DISCARDED -> FeatureLevel.SPILLED_RETRIES;
             case SKIP_NUMBERS -> FeatureLevel.RECOVERY;
             case FORGET_ALL_PRODUCERS -> FeatureLevel.BACKUP;
-            case PAUSE_DEADLINES, RESUME_DEADLINES, REWIND_CLASSIC -> FeatureLevel.LOSSLESS_RESTORE;
+            case PAUSE_DEADLINES, RESUME_DEADLINES, REWIND_CLASSIC, REUSE_OFFSETS -> FeatureLevel.LOSSLESS_RESTORE;
             default -> throw new IllegalArgumentException("record type " + type + " has no feature level");
         };
     }

@@ -17,6 +17,8 @@ public final class RestoreCodec {
         if (record instanceof RestoreRecord.PauseDeadlines r) {
             to.varint(r.fromMs());
             return RecordType.PAUSE_DEADLINES;
+        } else if (record instanceof RestoreRecord.ReuseOffsets) {
+            return RecordType.REUSE_OFFSETS;
         } else if (record instanceof RestoreRecord.ResumeDeadlines r) {
             to.varint(r.graceMs());
             long previous = 0;

@@ -3,7 +3,7 @@ package io.raftmq.broker.partition.format;
 import java.util.List;
 import java.util.Map;
 
-/** What adapts a partition from a backup to the time of its restore. Written from feature level 4 on. */
+/** What adapts a partition to its restore or recovery. Written from feature level 4 on. */
 public sealed interface RestoreRecord extends PartitionRecord {
     /** Nothing ages from the time of the backup on. */
     record PauseDeadlines(long fromMs) implements RestoreRecord {}
@@ -18,4 +18,7 @@ public sealed interface RestoreRecord extends PartitionRecord {
 
     /** Each classic group goes back to its offset here, or to the start if it has none. */
     record RewindClassic(Map<String, Long> offsets) implements RestoreRecord {}
+
+    /** A recovery may have lost messages from the current end offset on. */
+    record ReuseOffsets() implements RestoreRecord {}
 }

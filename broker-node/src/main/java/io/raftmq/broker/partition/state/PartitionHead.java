@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.format.RestoreCodec;
 import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.format.TierLayout;
 import io.raftmq.broker.partition.format.UnreadableEntryException;
+import io.raftmq.broker.partition.model.OffsetReuse;
 import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.held.HeldTotals;
@@ -21,6 +22,7 @@ public final class PartitionHead {
     private static final int KEEPS_LEDGERS = 4;
     private static final int SEALED = 8;
     private static final int HAS_ARCHIVE = 16;
+    private static final int REUSES_OFFSETS = 32;
 
     private long endOffset;
     private long logStart;
@@ -39,6 +41,7 @@ public final class PartitionHead {
     private boolean keepsLedgers;
     private boolean sealed;
     private Pauses pauses = Pauses.NONE;
+    private OffsetReuse reuse = OffsetReuse.NONE;
     private ArchiveTotals archive = ArchiveTotals.NONE;
     private final HeldTotals held;
 
@@ -67,8 +70,9 @@ public final class PartitionHead {
         firstIndex = from.varint();
         held = new HeldTotals(from.varint(), from.varint(), from.varint(), from.varint(), from.varint());
         events = from.varint();
-        int flags =
-                from.left() > 0 ? from.varint(1, PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS | SEALED | HAS_ARCHIVE) : 0;
+        int flags = from.left() > 0
+                ? from.varint(1, PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS | SEALED | HAS_ARCHIVE | REUSES_OFFSETS)
+                : 0;
         sealed = (flags & SEALED) != 0;
         keepsLedgers = (flags & KEEPS_LEDGERS) != 0;
         packsKeys = (flags & PACKS_KEYS) != 0;
@@ -77,6 +81,9 @@ public final class PartitionHead {
         }
         if ((flags & HAS_PAUSES) != 0) {
             pauses = RestoreCodec.readPauses(from);
+        }
+        if ((flags & REUSES_OFFSETS) != 0) {
+            reuse = new OffsetReuse(from.varint(), from.varint(), from.varint());
         }
         from.end();
     }
@@ -114,6 +121,7 @@ public final class PartitionHead {
         int flags = (packsKeys ? PACKS_KEYS : 0)
                 | (keepsLedgers ? KEEPS_LEDGERS : 0)
                 | (sealed ? SEALED : 0)
+                | (reuse.raftIndex() > 0 ? REUSES_OFFSETS : 0)
                 | (pauses.periods().isEmpty() ? 0 : HAS_PAUSES)
                 | (archive.archivedTo() > 0 ? HAS_ARCHIVE : 0);
         // Absent until set: below feature level 3 the bytes must equal those of older nodes.
@@ -125,6 +133,9 @@ public final class PartitionHead {
         }
         if ((flags & HAS_PAUSES) != 0) {
             RestoreCodec.write(pauses, to);
+        }
+        if ((flags & REUSES_OFFSETS) != 0) {
+            to.varint(reuse.firstOffset()).varint(reuse.raftIndex()).varint(reuse.sinceMs());
         }
         return to.toArray();
     }
@@ -237,6 +248,14 @@ public final class PartitionHead {
         pauses = value;
     }
 
+    public OffsetReuse reuse() {
+        return reuse;
+    }
+
+    void reuseOffsets(long raftIndex) {
+        reuse = new OffsetReuse(endOffset, raftIndex, 0);
+    }
+
     void packKeys() {
         packsKeys = true;
     }
@@ -252,6 +271,7 @@ public final class PartitionHead {
         chainTerm = term;
         lastIndex = raftIndex;
         groupTimeMs = Math.max(groupTimeMs, timeMs);
+        reuse = reuse.afterEntry(groupTimeMs);
     }
 
     /** Messages join the queue; of their batch's bytes {@code bytes} count as theirs. */

@@ -20,6 +20,8 @@ final class RestoreReplay {
             resume(r, state, at.timeMs(), changes);
         } else if (record instanceof RestoreRecord.RewindClassic r) {
             rewind(r, state, changes);
+        } else if (record instanceof RestoreRecord.ReuseOffsets) {
+            state.head.reuseOffsets(at.raftIndex());
         } else {
             throw PartitionState.noReplayFor(record);
         }

@@ -62,13 +62,13 @@ final class ClassicQueueHandler implements ApiHandler<ClassicQueueRequest> {
                 .setRetainedBytes(leader.machine().retainedBytes());
         long version = partitions.subscriptionVersion(request.getGroup());
         var classic = leader.leader().classic();
-        leader.settle(
-                call,
-                classic.decide(request, version, leader.classicNow()),
-                queue -> response.setOffset(queue.offset())
-                        .setResetPending(queue.resetPending())
-                        .setLockHolder(queue.holder())
-                        .setDoubted(classic.isDoubted(request, queue))
-                        .build());
+        leader.settle(call, classic.decide(request, version, leader.classicNow()), queue -> {
+            classic.reusedFrom(request.getClientId(), queue, leader.nowMs()).ifPresent(response::setReusedFrom);
+            return response.setOffset(queue.offset())
+                    .setResetPending(queue.resetPending())
+                    .setLockHolder(queue.holder())
+                    .setDoubted(classic.isDoubted(request, queue))
+                    .build();
+        });
     }
 }

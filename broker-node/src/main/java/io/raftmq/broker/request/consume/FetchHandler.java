@@ -73,17 +73,26 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
             long deadline = Waits.sifting(monotonicNanos.getAsLong(), request.getMaxWaitMs());
             partition.submit(
                     call,
-                    leader -> leader.attemptOrPark(PausableFetch.of(
+                    leader -> start(
                             new FilteredFetch(call, partition, request, filter, filters, deadline, flow),
                             request,
-                            flow)));
+                            leader));
         } else {
             long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
-            partition.submit(
-                    call,
-                    leader -> leader.attemptOrPark(
-                            PausableFetch.of(new FetchPoll(call, request, deadline), request, flow)));
+            partition.submit(call, leader -> start(new FetchPoll(call, request, deadline), request, leader));
         }
+    }
+
+    private void start(Poll fetch, FetchRequest request, LeaderContext leader) {
+        ReadFence fence = request.getFence();
+        var classic = leader.leader().classic();
+        if (fence.hasClassic()
+                && classic.verifiesClients(leader.nowMs())
+                && leader.isRidOfDeleted(fence.getGroup(), partitions.image())) {
+            classic.verifyWithPull(
+                    fence, request.getOffset(), partitions.subscriptionVersion(fence.getGroup()), leader.classicNow());
+        }
+        leader.attemptOrPark(PausableFetch.of(fetch, request, flow));
     }
 
     /** Reading needs no grant for a group, but only the group's members may add to its counters. */

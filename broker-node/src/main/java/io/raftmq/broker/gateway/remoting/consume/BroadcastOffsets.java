@@ -42,6 +42,12 @@ final class BroadcastOffsets {
         return offset;
     }
 
+    /** Whether the client has asked this node for the pull's offset. A lite pull consumer asks for the end before it seeks. */
+    boolean wasGiven(Pull pull, Topic topic) {
+        Long asked = given.get(pull.connection(), new Queue(topic.uid(), pull.partition()));
+        return asked != null && (asked == pull.offset() || !pull.isPush());
+    }
+
     /**
      * Where a pull should begin. A push consumer without an offset asks for a queue's end only when it takes the queue, and would
      * miss what has arrived since it subscribed.
@@ -83,10 +89,7 @@ final class BroadcastOffsets {
                 || recorded.get(pull.connection(), reader) != null) {
             return CompletableFuture.completedFuture(true);
         }
-        Long asked = given.get(pull.connection(), reader.queue());
-        // A lite pull consumer asks for the end before it seeks.
-        boolean current =
-                continues || pull.offset() == 0 || (asked != null && (asked == pull.offset() || !pull.isPush()));
+        boolean current = continues || pull.offset() == 0 || wasGiven(pull, topic);
         String client = pull.connection().clientId();
         if (client.isEmpty()) {
             return current

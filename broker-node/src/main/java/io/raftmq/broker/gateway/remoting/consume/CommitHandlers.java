@@ -15,7 +15,6 @@ import io.raftmq.client.wire.proto.ClassicFilters;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ClassicQueueResponse;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
-import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.client.wire.proto.StartFrom;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
@@ -45,6 +44,7 @@ final class CommitHandlers {
     private final Cohorts cohorts;
     private final FilterSplits splits;
     private final StalledResets resets;
+    private final BroadcastOffsets broadcasts;
     private final HeartbeatWait heartbeats = new HeartbeatWait(System::nanoTime);
 
     CommitHandlers(
@@ -59,6 +59,7 @@ final class CommitHandlers {
         this.splits = splits;
         this.cohorts = cohorts;
         this.resets = resets;
+        this.broadcasts = new BroadcastOffsets(queues, subscribed);
         this.context = context;
         this.queues = queues;
         this.reporter = reporter;
@@ -77,8 +78,8 @@ final class CommitHandlers {
                 exchange -> ofGroup(exchange, (group, topic) -> commit(exchange, group, topic)));
     }
 
-    SubscriptionTimes subscriptionTimes() {
-        return subscribed;
+    BroadcastOffsets broadcasts() {
+        return broadcasts;
     }
 
     private CompletableFuture<Command> ofGroup(
@@ -144,7 +145,7 @@ final class CommitHandlers {
             case START_TIME ->
                 OffsetHandlers.list(
                                 exchange, topic, ListOffsetsRequest.newBuilder().setTimeMs(start.timeMs()))
-                        .thenApply(ListOffsetsResponse::getOffset);
+                        .thenApply(found -> broadcasts.give(exchange, topic, found.getOffset()));
             case START_LATEST, UNRECOGNIZED -> throw noOffset();
         };
     }
@@ -164,6 +165,7 @@ final class CommitHandlers {
         ClassicQueueRequest.Builder builder = QueueCalls.request(action, group, topic, request.integer("queueId"))
                 .setClientId(action == ClassicAction.CLASSIC_OVERWRITE ? "" : client)
                 .setOffset(request.number("commitOffset"))
+                .setVipPort(exchange.connection().isVipPort())
                 .setConnection(exchange.connection().address())
                 .setFromStart(
                         action == ClassicAction.CLASSIC_ADVANCE

@@ -53,7 +53,7 @@ public final class ConsumeHandlers {
         commits.register(table);
         new VipMembers(context, splits, rebalances).register(table);
         new LockHandlers(context, queues, rebalances, readAhead, cohorts, splits, resets).register(table);
-        BroadcastOffsets broadcasts = new BroadcastOffsets(queues, commits.subscriptionTimes());
+        BroadcastOffsets broadcasts = commits.broadcasts();
         OffsetHandlers.register(table, context, broadcasts);
         AssignmentHandlers.register(table, context, membership, popMembers);
         PullHandler pull = new PullHandler(

@@ -77,8 +77,13 @@ final class PullPositions {
         if (!sameTopic || !pull.isBroadcast()) {
             return CompletableFuture.completedFuture(sameTopic);
         }
+        return broadcasts.isCurrent(pull, topic, continues(pull));
+    }
+
+    /** Whether the pull's offset came from the last response on its connection. */
+    private boolean continues(Pull pull) {
         Position last = last(pull);
-        return broadcasts.isCurrent(pull, topic, last != null && last.step() != Step.REQUESTED);
+        return last != null && last.step() != Step.REQUESTED;
     }
 
     /** Serves the pull, unless it must first go back to its {@linkplain BroadcastOffsets#start start}. */
@@ -112,6 +117,7 @@ final class PullPositions {
                 .setCommitOffset(pull.commitOffset())
                 .setBroadcast(pull.isBroadcast())
                 .setPrefetched(hasPrefetched(pull))
+                .setOwnOffset(pull.followsResponses() && !continues(pull) && !broadcasts.wasGiven(pull, topic))
                 .setFromStart(
                         pull.isPush()
                                 ? isAwaited(pull.exchange(), pull.group(), topic, pull.partition())
@@ -228,6 +234,8 @@ final class PullPositions {
             } else if (recreated) {
                 // Only a push consumer's commits are kept out of the new topic.
                 wanted = pull.isPush() && !pull.isBroadcast() ? queue.getOffset() : 0;
+            } else if (queue.hasReusedFrom() && wanted > queue.getReusedFrom() && pull.followsResponses()) {
+                wanted = afterRecovery(pull, queue);
             } else if (wanted > queue.getEndOffset() && pull.followsResponses()) {
                 // Of a deleted topic too. Moving to the end would skip the first messages of the new one.
                 wanted = pull.isBroadcast() ? 0 : queue.getOffset();
@@ -240,6 +248,15 @@ final class PullPositions {
                     moved ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.PULL_RETRY_IMMEDIATELY,
                     next);
         });
+    }
+
+    private static long afterRecovery(Pull pull, ClassicQueueResponse queue) {
+        if (pull.isBroadcast()) {
+            return queue.getReusedFrom();
+        }
+        return queue.getOffset() >= 0
+                ? queue.getOffset()
+                : Math.min(queue.getReusedFrom(), pull.hasUnfinished() ? pull.commitOffset() : pull.offset());
     }
 
     CompletableFuture<Boolean> holdsLock(Pull pull, Topic topic) {

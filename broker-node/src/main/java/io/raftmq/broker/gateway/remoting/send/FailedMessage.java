@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.send;
 
+import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.remoting.codec.ClientKind;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
@@ -7,8 +8,12 @@ import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.lookup.FoundMessage;
 import io.raftmq.broker.gateway.remoting.lookup.MessageLookup;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.ids.OffsetId;
+import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 /** Finds the message that a send-back names. In doubt it refuses, and the client then retries its own copy. */
 final class FailedMessage {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private FailedMessage() {}
 
@@ -29,6 +36,31 @@ final class FailedMessage {
                                 "the message that group " + RefusedException.quote(group)
                                         + " sent back is not stored at offset " + number
                                         + "; retention may have removed it")));
+    }
+
+    /** In a recovered cluster, an id that is made from a position may name another message than the client has. */
+    static CompletableFuture<FoundMessage> requireSameHistory(Exchange exchange, String group, FoundMessage found) {
+        if (exchange.request().text("originMsgId", "").equals(found.message().uniqueId())) {
+            return CompletableFuture.completedFuture(found);
+        }
+        ClassicQueueRequest query = ClassicQueueRequest.newBuilder()
+                .setAction(ClassicAction.CLASSIC_QUERY)
+                .setGroup(group)
+                .setTopicUid(found.topic().uid())
+                .setPartition(found.place().partition())
+                .setClientId(exchange.connection().clientId())
+                .build();
+        return exchange.call(Request.of(ApiKey.CLASSIC_QUEUE, query).withTimeout(TIMEOUT))
+                .thenApply(queue -> {
+                    if (queue.header().hasReusedFrom()
+                            && found.place().position() >= queue.header().getReusedFrom()) {
+                        throw new RefusedException(
+                                ResponseCode.SYSTEM_ERROR,
+                                "offset " + found.place().position()
+                                        + " may hold another message since the cluster's recovery");
+                    }
+                    return found;
+                });
     }
 
     private static CompletableFuture<Optional<FoundMessage>> lookUp(Exchange exchange, String group, long number) {

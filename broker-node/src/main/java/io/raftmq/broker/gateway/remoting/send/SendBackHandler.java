@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.InflatedBodies;
+import io.raftmq.broker.cluster.identity.ClusterLineage;
 import io.raftmq.broker.config.DelayTable;
 import io.raftmq.broker.config.SendSettings;
 import io.raftmq.broker.gateway.common.Futures;
@@ -44,6 +45,9 @@ final class SendBackHandler implements CommandHandler {
         exchange.requireGroup(group);
         long arrivedNanos = System.nanoTime();
         return FailedMessage.find(exchange, group)
+                .thenCompose(found -> isRecovered()
+                        ? FailedMessage.requireSameHistory(exchange, group, found)
+                        : CompletableFuture.completedFuture(found))
                 .thenCompose(failed -> context.writerFor(exchange)
                         .thenCompose(writer -> copy(
                                 exchange,
@@ -52,6 +56,10 @@ final class SendBackHandler implements CommandHandler {
                                 writer.messageId(failed.place().id()),
                                 arrivedNanos)))
                 .thenApply(stored -> request.success());
+    }
+
+    private boolean isRecovered() {
+        return ClusterLineage.isRecovered(context.node().links().introduction().getClusterId());
     }
 
     private CompletableFuture<Send.Stored> copy(

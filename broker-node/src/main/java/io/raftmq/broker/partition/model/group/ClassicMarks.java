@@ -18,9 +18,11 @@ import java.util.TreeSet;
  * @param split filters have read side by side, so a client may be ahead of messages that it now wants
  * @param locks the holder of each filter's lock
  * @param broadcasters the hash codes of the ids of the broadcasting clients that have read this queue
+ * @param verified hashes of the clients that have pulled from a valid position since a recent recovery
  */
-public record ClassicMarks(long movedFrom, boolean split, Map<Long, String> locks, Set<Integer> broadcasters) {
-    public static final ClassicMarks NONE = new ClassicMarks(0, false, Map.of(), Set.of());
+public record ClassicMarks(
+        long movedFrom, boolean split, Map<Long, String> locks, Set<Integer> broadcasters, Set<Integer> verified) {
+    public static final ClassicMarks NONE = new ClassicMarks(0, false, Map.of(), Set.of(), Set.of());
 
     static final String SEPARATOR = "\u0001";
 
@@ -30,6 +32,7 @@ public record ClassicMarks(long movedFrom, boolean split, Map<Long, String> lock
     public ClassicMarks {
         locks = Map.copyOf(locks);
         broadcasters = Set.copyOf(broadcasters);
+        verified = Set.copyOf(verified);
     }
 
     static ClassicMarks parse(String text) {
@@ -40,6 +43,7 @@ public record ClassicMarks(long movedFrom, boolean split, Map<Long, String> lock
         boolean split = false;
         Map<Long, String> locks = new HashMap<>();
         Set<Integer> broadcasters = new HashSet<>();
+        Set<Integer> verified = new HashSet<>();
         try {
             for (String mark : text.substring(1).split(SEPARATOR, -1)) {
                 String[] value = mark.substring(1).split("=", 2);
@@ -51,13 +55,14 @@ public record ClassicMarks(long movedFrom, boolean split, Map<Long, String> lock
                                 Long.parseLong(value[0]),
                                 new String(Base64.getDecoder().decode(value[1]), UTF_8));
                     case 'b' -> broadcasters.add(Integer.parseUnsignedInt(value[0], 16));
+                    case 'v' -> verified.add(Integer.parseUnsignedInt(value[0], 16));
                     default -> throw new IllegalArgumentException(mark);
                 }
             }
         } catch (IllegalArgumentException | IndexOutOfBoundsException noteOfNativeConsumer) {
             return NONE;
         }
-        return new ClassicMarks(movedFrom, split, locks, broadcasters);
+        return new ClassicMarks(movedFrom, split, locks, broadcasters, verified);
     }
 
     String text() {
@@ -74,6 +79,7 @@ public record ClassicMarks(long movedFrom, boolean split, Map<Long, String> lock
                         .append('=')
                         .append(Base64.getEncoder().encodeToString(holder.getBytes(UTF_8))));
         new TreeSet<>(broadcasters).forEach(hash -> text.append(SEPARATOR + "b").append(Integer.toHexString(hash)));
+        new TreeSet<>(verified).forEach(hash -> text.append(SEPARATOR + "v").append(Integer.toHexString(hash)));
         return text.toString();
     }
 
@@ -83,20 +89,24 @@ public record ClassicMarks(long movedFrom, boolean split, Map<Long, String> lock
     }
 
     public ClassicMarks withMovedFrom(long offset) {
-        return new ClassicMarks(offset, split, locks, broadcasters);
+        return new ClassicMarks(offset, split, locks, broadcasters, verified);
     }
 
     public ClassicMarks withSplit(boolean isSplit) {
-        return new ClassicMarks(movedFrom, isSplit, locks, broadcasters);
+        return new ClassicMarks(movedFrom, isSplit, locks, broadcasters, verified);
     }
 
     public ClassicMarks withLocks(Map<Long, String> holders) {
-        return new ClassicMarks(movedFrom, split, holders, broadcasters);
+        return new ClassicMarks(movedFrom, split, holders, broadcasters, verified);
+    }
+
+    public ClassicMarks withVerified(Set<Integer> clients) {
+        return new ClassicMarks(movedFrom, split, locks, broadcasters, clients);
     }
 
     public ClassicMarks withBroadcaster(String client) {
         Set<Integer> all = new HashSet<>(broadcasters);
         all.add(client.hashCode());
-        return new ClassicMarks(movedFrom, split, locks, all);
+        return new ClassicMarks(movedFrom, split, locks, all, verified);
     }
 }

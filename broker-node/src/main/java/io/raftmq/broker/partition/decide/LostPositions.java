@@ -1,0 +1,87 @@
+package io.raftmq.broker.partition.decide;
+
+import io.raftmq.broker.partition.model.group.ClassicMarks;
+import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ClassicPull;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * RocketMQ's clients do not notice a recovery, and may come with a position in the history that it lost. A position beyond both the
+ * cut and the committed offset therefore counts only from a verified client: one that has pulled from a valid position since.
+ */
+final class LostPositions {
+    /** Once a group's list is full, all its clients count as verified. */
+    static final int MAX_VERIFIED = 500;
+
+    private static final int AWAIT_HEARTBEAT_MS = 500;
+
+    private final PartitionState applied;
+
+    LostPositions(PartitionState applied) {
+        this.applied = applied;
+    }
+
+    boolean arePossible(long nowMs) {
+        return applied.head.reuse().isRecent(nowMs);
+    }
+
+    /** @param client empty if it is not known */
+    boolean isUnverified(String client, ClassicQueue queue, long nowMs) {
+        Set<Integer> verified = queue.marks().verified();
+        return arePossible(nowMs)
+                && verified.size() < MAX_VERIFIED
+                && !verified.contains(hash(client))
+                && verify(client, queue.marks()).fit();
+    }
+
+    boolean mayBeLost(String client, long offset, ClassicQueue queue, long nowMs) {
+        return offset > Math.max(queue.offset(), firstDoubtful()) && isUnverified(client, queue, nowMs);
+    }
+
+    long firstDoubtful() {
+        return Math.max(applied.head.reuse().firstOffset(), applied.head.logStart());
+    }
+
+    /** Why the pull may not be served, or null. */
+    Decision.@Nullable Refused<ClassicQueue> check(ClassicPull pull, long offset, ClassicQueue queue, long nowMs) {
+        if (!pull.getOwnOffset()
+                || !mayBeLost(pull.getClientId(), offset, pull.getBroadcast() ? queue.at(0) : queue, nowMs)) {
+            return null;
+        }
+        return pull.getClientId().isEmpty()
+                ? new Decision.Refused<>(
+                        ErrorCode.BUSY,
+                        "after a recovery, the consumer continues with its next heartbeat",
+                        AWAIT_HEARTBEAT_MS)
+                : refusal(offset);
+    }
+
+    static Decision.Refused<ClassicQueue> refusal(long offset) {
+        return new Decision.Refused<>(
+                ErrorCode.POSITION_RESET,
+                "offset " + offset
+                        + " may be from before the cluster's recovery; the consumer must pull from this queue first",
+                0);
+    }
+
+    ClassicMarks verify(String client, ClassicMarks marks) {
+        Set<Integer> verified = new HashSet<>(marks.verified());
+        verified.add(hash(client));
+        return marks.withVerified(verified);
+    }
+
+    /** Drops the list once it is no longer needed, since every commit writes it. */
+    ClassicQueue expire(ClassicQueue queue, long nowMs) {
+        return queue.marks().verified().isEmpty() || arePossible(nowMs)
+                ? queue
+                : queue.with(queue.marks().withVerified(Set.of()));
+    }
+
+    private int hash(String client) {
+        return (applied.head.reuse().raftIndex() + " " + client).hashCode();
+    }
+}
