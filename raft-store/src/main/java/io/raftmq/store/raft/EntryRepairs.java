@@ -240,7 +240,7 @@ final class EntryRepairs implements AutoCloseable {
         Set<PeerAddress> suspects = peers.stream()
                 .filter(peer -> transport.liveness().isSuspect(peer.host(), peer.port()))
                 .collect(Collectors.toSet());
-        peers.sort(Comparator.comparing(suspects::contains));
+        peers.sort(Comparator.<PeerAddress, Boolean>comparing(suspects::contains).thenComparing(peer -> transport.liveness().isInOtherSite(peer.host(), peer.port())));
         Map<PeerAddress, Status> answers = new LinkedHashMap<>();
         for (PeerAddress peer : peers) {
             EntryFetch.Answer answer = fetch.fetch(peer, entry);

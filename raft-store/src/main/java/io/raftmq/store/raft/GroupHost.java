@@ -1,4 +1,5 @@
 package io.raftmq.store.raft;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.raftmq.store.Corruption;
 import io.raftmq.store.DamagedEntryException;
@@ -98,7 +99,7 @@ public final class GroupHost implements AutoCloseable {
                     repairs,
                     pool,
                     new LogCacheBudget(options.groups().logCacheBytes()),
-                    new HostCounters()));
+                    new HostCounters(), new AtomicBoolean()));
         } catch (IOException | UncheckedIOException e) {
             closeAll(opened);
             Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -272,7 +273,9 @@ public final class GroupHost implements AutoCloseable {
         return group.equals(GroupId.METADATA) || appendGate.admits(group, bytes, committed);
     }
 
-    void copyRate(long bytesPerSecond) {
+    void keepLogForStandby(boolean keep) { resources.keepsLogForStandby().set(keep); }
+
+void copyRate(long bytesPerSecond) {
         resources.transport().copyRate(bytesPerSecond);
     }
 

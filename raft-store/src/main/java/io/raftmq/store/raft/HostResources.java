@@ -1,4 +1,5 @@
 package io.raftmq.store.raft;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.raftmq.store.commitlog.CommitLog;
 import io.raftmq.store.state.StateStore;
@@ -19,4 +20,4 @@ record HostResources(
         EntryRepairs repairs,
         ExecutorService pool,
         LogCacheBudget logCache,
-        HostCounters counters) {}
+        HostCounters counters, AtomicBoolean keepsLogForStandby) {}

@@ -1,4 +1,5 @@
 package io.raftmq.store.raft;
+import io.raftmq.store.transport.net.NodeAddress;
 
 import io.raftmq.store.DirectReadStats;
 import io.raftmq.store.Durations;
@@ -192,7 +193,14 @@ public final class RaftStore implements AutoCloseable {
         host.copyRate(bytesPerSecond);
     }
 
-    public LogSpace logSpace() {
+    /** Sets the nodes that are in another site than this one. Their learners are standbys. */
+public void otherSite(Collection<PeerAddress> nodes) {
+host.liveness().otherSite(nodes.stream().map(node -> new NodeAddress(node.host(), node.port())).toList()); }
+
+/** Sets whether trims wait for a standby that is catching up. At first they do not. */
+public void keepLogForStandby(boolean keep) { host.keepLogForStandby(keep); }
+
+public LogSpace logSpace() {
         return host.logSpace();
     }
 

@@ -1,4 +1,5 @@
 package io.raftmq.store.raft;
+import io.raftmq.store.CopyLag;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
@@ -70,6 +71,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final ReadBarriers barriers;
     private final Successors successors;
     private final Trimmer trimmer;
+private final StandbyProgress standbys;
     private final MembershipChanges changes;
     private final LeadAgain leadAgain;
     private final HungLeader hungLeader;
@@ -174,7 +176,8 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.barriers = new ReadBarriers(options.id(), node, leadership, delivery, host.transport()::slackMillis);
         this.successors =
                 new Successors(options.id(), host, log, storage.tail(), node, nodeOptions, leadership, membership);
-        this.trimmer = new Trimmer(options.id(), node, host.state(), snapshots, host.pool(), successors::neededFrom);
+        this.trimmer = new Trimmer(options.id(), node, host.state(), snapshots, host.pool(), new FollowerHolds(host, this, log, snapshots));
+this.standbys = new StandbyProgress(log, nodeOptions, host.transport().liveness());
         this.changes = new MembershipChanges(options.id(), node);
         this.leadAgain = new LeadAgain(options.id(), node);
         this.hungLeader = new HungLeader(this, host, node, nodeOptions, leadership, delivery, listener);
@@ -386,8 +389,11 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     @Override
     public Optional<Long> lag(PeerAddress peer) {
-        return successors.lag(peer);
-    }
+        return successors.lag(peer); }
+
+@Override public Optional<CopyLag> copyLag(PeerAddress learner) { return isLeader() ? standbys.lag(learner) : Optional.empty(); }
+
+@Override public boolean isComplete() { return inAction() && admission.isMember() && log.lastIndex() >= snapshots.mark().importedUpTo(); }
 
     @Override
     public boolean isCaughtUp(PeerAddress peer) {
@@ -422,6 +428,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
             }
             leadAgain.tick();
             logManager.tick();
+standbys.tick();
             successors.tick(waitsForRoom());
         }
     }

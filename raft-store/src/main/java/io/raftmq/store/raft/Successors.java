@@ -74,20 +74,6 @@ final class Successors {
                 .isPresent();
     }
 
-    /**
-     * The lowest entry that a follower lacks, of those that are sent entries and whose nodes are well; empty if there is none. Who
-     * lacks what has gone already is given the state, whatever goes now.
-     */
-    OptionalLong neededFrom() {
-        Membership now = membership.current();
-        return Stream.concat(now.voters().stream(), now.learners().stream())
-                .filter(this::isReachable)
-                .flatMap(peer -> lag(peer).stream())
-                .mapToLong(entries -> log.lastIndex() + 1 - entries)
-                .filter(next -> next >= log.firstIndex())
-                .min();
-    }
-
     /** See {@link RaftGroup#keepsUp}. */
     boolean keepsUp(PeerAddress peer) {
         return isReachable(peer)

@@ -23,34 +23,27 @@ import org.slf4j.LoggerFactory;
 final class Trimmer {
     private static final Logger LOG = LoggerFactory.getLogger(Trimmer.class);
     private static final long SAVE_TIMEOUT_SECONDS = 60;
-    /** Who takes nothing for so long, as one whose disk is full, is given the state later. */
-    private static final long MOST_STANDING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final GroupId group;
     private final Node node;
     private final RocksGroupState state;
     private final GroupSnapshots snapshots;
     private final Executor pool;
-    private final Supplier<OptionalLong> neededFrom;
+    private final FollowerHolds followers;
     private final AtomicLong wanted = new AtomicLong();
     private final TrimHolds holds = new TrimHolds(System::nanoTime);
-    /** What {@link #neededFrom} said last, and since when. */
-    private volatile long lastNeeded;
-
-    private volatile long neededSinceNanos;
 
     /** Whether JRaft is being told of a trim. */
     private volatile boolean cutting;
 
-    /** @param neededFrom the lowest entry that a follower still lacks, if this replica leads */
     Trimmer(
             GroupId group,
             Node node,
             StateStore store,
             GroupSnapshots snapshots,
             Executor pool,
-            Supplier<OptionalLong> neededFrom) {
-        this.neededFrom = neededFrom;
+            FollowerHolds followers) {
+        this.followers = followers;
         this.group = group;
         this.node = node;
         this.state = store.group(group);
@@ -90,7 +83,7 @@ final class Trimmer {
             }
             // In this order: who is offered the state from now on begins behind the target, and who was before is seen.
             snapshots.announce(target);
-            return !isHeld(target) && snapshots.writeMark(target) ? target : 0;
+            return !followers.holds(target) && snapshots.writeMark(target) ? target : 0;
         } catch (IllegalStateException e) {
             failed(target, e);
             return 0;
@@ -121,27 +114,7 @@ final class Trimmer {
                 && target <= state.appliedIndex()
                 && node.getNodeState().isActive()
                 && target <= node.getLastAppliedLogIndex()
-                && !isHeld(target);
-    }
-
-    /**
-     * Who is being filled must find the entries behind the state that he was given, or he is given it again, and again. Not for ever:
-     * the disk is not his alone.
-     */
-    private boolean isHeld(long target) {
-        long now = System.nanoTime();
-        if (snapshots.isOffered()) {
-            return true;
-        }
-        OptionalLong needed = neededFrom.get();
-        if (needed.isEmpty() || needed.getAsLong() > target) {
-            return false;
-        }
-        if (needed.getAsLong() != lastNeeded) {
-            lastNeeded = needed.getAsLong();
-            neededSinceNanos = now;
-        }
-        return now - neededSinceNanos < MOST_STANDING_NANOS;
+                && !followers.holds(target);
     }
 
     private CompletableFuture<Void> save(long index) {

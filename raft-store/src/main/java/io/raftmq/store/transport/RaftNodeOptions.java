@@ -148,7 +148,7 @@ public final class RaftNodeOptions extends NodeOptions {
         return commitToldWithinMillis;
     }
 
-    /** Lets this group's elections and {@linkplain RetryPace retries} pass those of all others. To be called before the start. */
+    /** Lets this group's elections, {@linkplain RetryPace retries} and entries for the other site pass those of all others. To be called before the start. */
     public void goFirst() {
         goesFirst = true;
     }
@@ -174,8 +174,7 @@ public final class RaftNodeOptions extends NodeOptions {
         return known != null && known.activity().isBusy();
     }
 
-    boolean pacesRetries() {
-        return !goesFirst;
+    boolean goesFirst() { return goesFirst;
     }
 
     /** Where entries of the leader that the node follows are taken in; {@code otherwise} if nobody told. */
@@ -205,8 +204,15 @@ public final class RaftNodeOptions extends NodeOptions {
         ReplicatorGroup group = replicators;
         ThreadId replicator = group == null ? null : group.getReplicator(peer);
         long next = replicator == null ? 0 : Replicator.getNextIndex(replicator);
-        return next > 0 ? OptionalLong.of(next) : OptionalLong.empty();
-    }
+        return next > 0 ? OptionalLong.of(next) : OptionalLong.empty(); }
+
+/** While this node leads: the replicator to {@code peer} if that is a learner in the other site, else null. */
+public @Nullable StandbyReplicator standby(PeerId peer) {
+ReplicatorGroup group = replicators;
+ThreadId replicator = group == null ? null : group.getReplicator(peer);
+if (replicator == null || !transport.isInOtherSite(peer.getEndpoint())) { return null; }
+SiteLink link = goesFirst ? null : transport.siteLink(peer.getEndpoint());
+return StandbyReplicator.of(replicator, link, getRaftOptions().getMaxBodySize()); }
 
     /**
      * Starts {@code node} with these options, and tells the transport that it runs.

@@ -1,4 +1,6 @@
 package io.raftmq.store.transport;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.entity.PeerId;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
@@ -126,8 +128,9 @@ final class TransportRpcClient implements RpcClient {
         Message whole =
                 request instanceof AppendEntriesRequest append ? PayloadBypass.completed(append) : (Message) request;
         RaftTransport to = required();
-        Executor executor = executorOf(request, callback, to);
-        Reply reply = (response, failure) -> {
+        boolean crossesSites = to.isInOtherSite(endpoint) && (request instanceof AppendEntriesRequest || request instanceof InstallSnapshotRequest);
+Executor executor = crossesSites && !goesFirst() ? to.siteLink(endpoint).executor() : executorOf(request, callback, to);
+Reply toJraft = (response, failure) -> {
             if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !givesVote(response)) {
                 refused();
             }
@@ -138,10 +141,11 @@ final class TransportRpcClient implements RpcClient {
                 complete(to, endpoint, request, callback, response, failure);
             }
         };
-        if (whole instanceof AppendEntriesRequest append && to.hasNodeLiveness() && nudger != null) {
+        Reply reply = crossesSites ? tracked(request, toJraft) : toJraft;
+if (whole instanceof AppendEntriesRequest append && to.hasNodeLiveness() && nudger != null) {
             nudger.onSending(append);
         }
-        long timeout = timeoutFor(request, timeoutMillis, to.timeoutScale());
+        long timeout = crossesSites && !MessageType.isHeartbeat(whole) ? Math.max(timeoutMillis, SiteLink.TIMEOUT_MILLIS) : timeoutFor(request, timeoutMillis, to.timeoutScale());
         RaftNodeOptions node = options;
         if (request instanceof RequestVoteRequest) {
             send(to, endpoint, whole, timeout, executor, timed(to, endpoint, reply));
@@ -199,10 +203,23 @@ final class TransportRpcClient implements RpcClient {
         };
     }
 
-    private static void send(
+    /** Shows a response from the other site to the {@link StandbyReplicator}, which the first one installs. */
+private Reply tracked(Object request, Reply reply) {
+String peer = request instanceof AppendEntriesRequest append ? append.getPeerId() : ((InstallSnapshotRequest) request).getPeerId();
+return (response, failure) -> {
+RaftNodeOptions node = options;
+StandbyReplicator standby = node == null ? null : node.standby(PeerId.parsePeer(peer));
+if (standby != null && request instanceof InstallSnapshotRequest) { standby.beforeSnapshotResponse(); }
+reply.complete(response, failure);
+if (standby != null) { standby.afterResponse(); }
+}; }
+
+private boolean goesFirst() { RaftNodeOptions node = options; return node != null && node.goesFirst(); }
+
+private void send(
             RaftTransport to, Endpoint endpoint, Message request, long timeoutMillis, Executor executor, Reply reply) {
         try {
-            to.call(endpoint, request, timeoutMillis, executor, reply);
+            to.call(endpoint, request, to.isInOtherSite(endpoint) && goesFirst(), timeoutMillis, executor, reply);
         } catch (RemotingException notSent) {
             // Not thrown on: JRaft would handle it where a retry cannot be hastened.
             completeLater(to, executor, () -> reply.complete(null, notSent));
@@ -272,7 +289,7 @@ final class TransportRpcClient implements RpcClient {
         boolean maybeFailed = request instanceof AppendEntriesRequest append && !MessageType.isHeartbeat(append);
         if (failure != null || response instanceof ErrorResponse || maybeFailed) {
             RaftNodeOptions node = options;
-            boolean paced = node == null || node.pacesRetries();
+            boolean paced = node == null || !node.goesFirst();
             RetryScheduler.handleFailure(
                     () -> to.retryMillis(endpoint, paced, node != null && node.isBusy()),
                     () -> callback.complete(response, failure));

@@ -1,4 +1,5 @@
 package io.raftmq.store.transport.liveness;
+import java.util.Set;
 
 import io.raftmq.store.transport.net.NodeAddress;
 import java.util.Arrays;
@@ -29,6 +30,10 @@ public final class Overload {
     private volatile long detectionSlackNanos;
     private volatile long requestSlackNanos;
     private long toleratedNanos;
+private Set<NodeAddress> ignored = Set.of();
+
+/** Sets the peers that no majority needs. */
+synchronized void ignore(Set<NodeAddress> others) { ignored = others; }
 
     /** Sets the least slack for failure detection. Elections are not slowed. */
     synchronized void tolerate(long pauseNanos) {
@@ -79,8 +84,10 @@ public final class Overload {
     private long ofMajority(ToLongFunction<Peer> delayOf, Predicate<NodeAddress> isSuspect) {
         long[] live = new long[peers.size()];
         int count = 0;
+int all = 0;
         long slowest = 0;
-        for (Map.Entry<NodeAddress, Peer> peer : peers.entrySet()) {
+        for (Map.Entry<NodeAddress, Peer> peer : peers.entrySet()) {if (ignored.contains(peer.getKey())) { continue; }
+all++;
             long delay = delayOf.applyAsLong(peer.getValue());
             slowest = Math.max(slowest, delay);
             if (!isSuspect.test(peer.getKey())) {
@@ -88,7 +95,7 @@ public final class Overload {
             }
         }
         Arrays.sort(live, 0, count);
-        int median = (peers.size() - 1) / 2;
+        int median = (all - 1) / 2;
         return median < count ? live[median] : slowest;
     }
 

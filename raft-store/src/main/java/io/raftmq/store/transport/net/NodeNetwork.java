@@ -95,12 +95,14 @@ public final class NodeNetwork implements AutoCloseable {
     }
 
     /** As {@link PeerLink#call}. */
-    public void call(NodeAddress peer, Message request, long timeoutMillis, Executor executor, Reply reply)
-            throws RemotingException {
+    public void call(NodeAddress peer, Message request, long timeoutMillis, Executor executor, Reply reply) throws RemotingException {call(peer, request, false, timeoutMillis, executor, reply); }
+
+/** The same; with {@code first} the request overtakes queued entries, whatever its type. */
+public void call(NodeAddress peer, Message request, boolean first, long timeoutMillis, Executor executor, Reply reply) throws RemotingException {
         if (closed) {
             throw new RemotingException("this node's transport is closed");
         }
-        link(peer).call(request, timeoutMillis, executor, reply);
+        link(peer).call(request, first, timeoutMillis, executor, reply);
     }
 
     /** Begins to connect to {@code peer} if no link exists, and keeps the link from being idle. */

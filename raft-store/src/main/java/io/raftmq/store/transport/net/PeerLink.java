@@ -92,10 +92,11 @@ final class PeerLink implements PeerConnection.Owner {
     /**
      * Sends a request; its outcome goes to {@code reply} exactly once, on {@code executor}. Any thread; never blocks.
      *
+     * @param first whether it overtakes queued entries, whatever its type
      * @throws RemotingException if it was not sent, at once: the peer is down, too many bytes are unanswered, or the
      *     message is too long. {@code reply} is not called then.
      */
-    void call(Message request, long timeoutMillis, Executor executor, Reply reply) throws RemotingException {
+    void call(Message request, boolean first, long timeoutMillis, Executor executor, Reply reply) throws RemotingException {
         lastUsedNanos = System.nanoTime();
         refuseIfDown();
         MessageType type = MessageType.of(request);
@@ -110,7 +111,7 @@ final class PeerLink implements PeerConnection.Owner {
                     "more than " + settings.maxUnansweredBytes() + " bytes are in flight to " + peer + "; retry later");
         }
         try {
-            if (!outbox.offer(frame, call, type.urgencyOf(request)) && pending.withdraw(call)) {
+            if (!outbox.offer(frame, call, first ? MessageType.Urgency.URGENT : type.urgencyOf(request)) && pending.withdraw(call)) {
                 throw new RemotingException("the send queue to " + peer + " is full; retry later");
             }
             connectInBackground();
