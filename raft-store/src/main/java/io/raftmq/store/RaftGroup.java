@@ -146,12 +146,16 @@ public interface RaftGroup {
     }
 
     /** Leader only. The lag of a learner in the other site; empty if it is none, or has not responded to this leader. May wait for a log read. */
-default Optional<CopyLag> copyLag(PeerAddress learner) { return Optional.empty(); }
+    default Optional<CopyLag> copyLag(PeerAddress learner) {
+        return Optional.empty();
+    }
 
-/** Whether this replica's log has reached the point at which it joined, and has all entries that its state refers to. */
-default boolean isComplete() { return false; }
+    /** Whether this replica's log has reached the point at which it joined, and has all entries that its state refers to. */
+    default boolean isComplete() {
+        return false;
+    }
 
-/** False if the failure detector suspects the node of {@code peer}. */
+    /** False if the failure detector suspects the node of {@code peer}. */
     default boolean isReachable(PeerAddress peer) {
         return true;
     }

@@ -75,10 +75,13 @@ public final class GroupView implements GroupLog {
 
     @Override
     public long bytes() {
-        return index.bytes(); }
+        return index.bytes();
+    }
 
-/** Estimates the bytes of the retained entries in [from, end). */
-public long bytes(long from, long end) { return index.bytes(from, end); }
+    /** Estimates the bytes of the retained entries in [from, end). */
+    public long bytes(long from, long end) {
+        return index.bytes(from, end);
+    }
 
     @Override
     public void append(List<LogRecord> records, boolean sync) {

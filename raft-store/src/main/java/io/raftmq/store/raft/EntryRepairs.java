@@ -240,7 +240,8 @@ final class EntryRepairs implements AutoCloseable {
         Set<PeerAddress> suspects = peers.stream()
                 .filter(peer -> transport.liveness().isSuspect(peer.host(), peer.port()))
                 .collect(Collectors.toSet());
-        peers.sort(Comparator.<PeerAddress, Boolean>comparing(suspects::contains).thenComparing(peer -> transport.liveness().isInOtherSite(peer.host(), peer.port())));
+        peers.sort(Comparator.<PeerAddress, Boolean>comparing(suspects::contains)
+                .thenComparing(peer -> transport.liveness().isInOtherSite(peer.host(), peer.port())));
         Map<PeerAddress, Status> answers = new LinkedHashMap<>();
         for (PeerAddress peer : peers) {
             EntryFetch.Answer answer = fetch.fetch(peer, entry);

@@ -1,5 +1,4 @@
 package io.raftmq.store.raft;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.raftmq.store.Corruption;
 import io.raftmq.store.DamagedEntryException;
@@ -37,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,7 +99,8 @@ public final class GroupHost implements AutoCloseable {
                     repairs,
                     pool,
                     new LogCacheBudget(options.groups().logCacheBytes()),
-                    new HostCounters(), new AtomicBoolean()));
+                    new HostCounters(),
+                    new AtomicBoolean()));
         } catch (IOException | UncheckedIOException e) {
             closeAll(opened);
             Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -273,9 +274,11 @@ public final class GroupHost implements AutoCloseable {
         return group.equals(GroupId.METADATA) || appendGate.admits(group, bytes, committed);
     }
 
-    void keepLogForStandby(boolean keep) { resources.keepsLogForStandby().set(keep); }
+    void keepLogForStandby(boolean keep) {
+        resources.keepsLogForStandby().set(keep);
+    }
 
-void copyRate(long bytesPerSecond) {
+    void copyRate(long bytesPerSecond) {
         resources.transport().copyRate(bytesPerSecond);
     }
 

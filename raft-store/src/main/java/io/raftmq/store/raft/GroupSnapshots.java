@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -223,11 +224,18 @@ final class GroupSnapshots implements SnapshotStorage {
                 ? announced.toSnapshotMeta(announced.index(), announced.term())
                 : present.toMeta();
         StateExport export = new StateExport(state.snapshot());
-        Runnable whenRead = () -> lastOfferReadNanos = System.nanoTime();
-        whenRead.run();
+        AtomicBoolean read = new AtomicBoolean();
+        Runnable whenRead = () -> {
+            read.set(true);
+            lastOfferReadNanos = System.nanoTime();
+        };
+        lastOfferReadNanos = System.nanoTime();
         offers.incrementAndGet();
         return new OfferedSnapshot(address, offered, export, whenRead, () -> {
-            lastOfferEndedNanos = System.nanoTime();
+            // Offers to a dead or full follower are repeated without end, and must not hold trims.
+            if (read.get()) {
+                lastOfferEndedNanos = System.nanoTime();
+            }
             offers.decrementAndGet();
         });
     }

@@ -1,10 +1,10 @@
 package io.raftmq.store.raft;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.raftmq.store.commitlog.CommitLog;
 import io.raftmq.store.state.StateStore;
 import io.raftmq.store.transport.RaftTransport;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * What all groups of a node share.
@@ -20,4 +20,5 @@ record HostResources(
         EntryRepairs repairs,
         ExecutorService pool,
         LogCacheBudget logCache,
-        HostCounters counters, AtomicBoolean keepsLogForStandby) {}
+        HostCounters counters,
+        AtomicBoolean keepsLogForStandby) {}

@@ -1,5 +1,4 @@
 package io.raftmq.store.raft;
-import io.raftmq.store.transport.net.NodeAddress;
 
 import io.raftmq.store.DirectReadStats;
 import io.raftmq.store.Durations;
@@ -15,6 +14,7 @@ import io.raftmq.store.StoreStats;
 import io.raftmq.store.check.StateChecks;
 import io.raftmq.store.commitlog.LogSpace;
 import io.raftmq.store.transport.JraftHooks;
+import io.raftmq.store.transport.net.NodeAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -194,13 +194,19 @@ public final class RaftStore implements AutoCloseable {
     }
 
     /** Sets the nodes that are in another site than this one. Their learners are standbys. */
-public void otherSite(Collection<PeerAddress> nodes) {
-host.liveness().otherSite(nodes.stream().map(node -> new NodeAddress(node.host(), node.port())).toList()); }
+    public void otherSite(Collection<PeerAddress> nodes) {
+        host.liveness()
+                .otherSite(nodes.stream()
+                        .map(node -> new NodeAddress(node.host(), node.port()))
+                        .toList());
+    }
 
-/** Sets whether trims wait for a standby that is catching up. At first they do not. */
-public void keepLogForStandby(boolean keep) { host.keepLogForStandby(keep); }
+    /** Sets whether trims wait for a standby that is catching up. At first they do not. */
+    public void keepLogForStandby(boolean keep) {
+        host.keepLogForStandby(keep);
+    }
 
-public LogSpace logSpace() {
+    public LogSpace logSpace() {
         return host.logSpace();
     }
 

@@ -1,5 +1,4 @@
 package io.raftmq.store.raft;
-import io.raftmq.store.CopyLag;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
@@ -10,6 +9,7 @@ import com.google.protobuf.Message;
 import com.lmax.disruptor.Place;
 import com.lmax.disruptor.Rings;
 import io.netty.util.concurrent.EventExecutor;
+import io.raftmq.store.CopyLag;
 import io.raftmq.store.Corruption;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
@@ -71,7 +71,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final ReadBarriers barriers;
     private final Successors successors;
     private final Trimmer trimmer;
-private final StandbyProgress standbys;
+    private final StandbyProgress standbys;
     private final MembershipChanges changes;
     private final LeadAgain leadAgain;
     private final HungLeader hungLeader;
@@ -176,8 +176,14 @@ private final StandbyProgress standbys;
         this.barriers = new ReadBarriers(options.id(), node, leadership, delivery, host.transport()::slackMillis);
         this.successors =
                 new Successors(options.id(), host, log, storage.tail(), node, nodeOptions, leadership, membership);
-        this.trimmer = new Trimmer(options.id(), node, host.state(), snapshots, host.pool(), new FollowerHolds(host, this, log, snapshots));
-this.standbys = new StandbyProgress(log, nodeOptions, host.transport().liveness());
+        this.trimmer = new Trimmer(
+                options.id(),
+                node,
+                host.state(),
+                snapshots,
+                host.pool(),
+                new FollowerHolds(host, this, log, snapshots));
+        this.standbys = new StandbyProgress(log, nodeOptions, host.transport().liveness());
         this.changes = new MembershipChanges(options.id(), node);
         this.leadAgain = new LeadAgain(options.id(), node);
         this.hungLeader = new HungLeader(this, host, node, nodeOptions, leadership, delivery, listener);
@@ -389,11 +395,20 @@ this.standbys = new StandbyProgress(log, nodeOptions, host.transport().liveness(
 
     @Override
     public Optional<Long> lag(PeerAddress peer) {
-        return successors.lag(peer); }
+        return successors.lag(peer);
+    }
 
-@Override public Optional<CopyLag> copyLag(PeerAddress learner) { return isLeader() ? standbys.lag(learner) : Optional.empty(); }
+    @Override
+    public Optional<CopyLag> copyLag(PeerAddress learner) {
+        return isLeader() ? standbys.lag(learner) : Optional.empty();
+    }
 
-@Override public boolean isComplete() { return inAction() && admission.isMember() && log.lastIndex() >= snapshots.mark().importedUpTo(); }
+    @Override
+    public boolean isComplete() {
+        return inAction()
+                && admission.isMember()
+                && log.lastIndex() >= snapshots.mark().importedUpTo();
+    }
 
     @Override
     public boolean isCaughtUp(PeerAddress peer) {
@@ -428,7 +443,7 @@ this.standbys = new StandbyProgress(log, nodeOptions, host.transport().liveness(
             }
             leadAgain.tick();
             logManager.tick();
-standbys.tick();
+            standbys.tick();
             successors.tick(waitsForRoom());
         }
     }

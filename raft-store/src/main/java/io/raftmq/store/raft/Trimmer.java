@@ -5,12 +5,10 @@ import com.alipay.sofa.jraft.Status;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.state.RocksGroupState;
 import io.raftmq.store.state.StateStore;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

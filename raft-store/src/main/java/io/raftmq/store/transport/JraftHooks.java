@@ -36,7 +36,8 @@ public final class JraftHooks {
             "io.raftmq.store.transport.ElectionTimers",
             "io.raftmq.store.transport.JraftPatches",
             "io.raftmq.store.transport.PayloadBypass",
-            "io.raftmq.store.transport.PreVotes", "io.raftmq.store.transport.StandbyReplicator");
+            "io.raftmq.store.transport.PreVotes",
+            "io.raftmq.store.transport.StandbyReplicator");
 
     /** In order; later checks presume the earlier ones. */
     private static final List<Hook> HOOKS = List.of(

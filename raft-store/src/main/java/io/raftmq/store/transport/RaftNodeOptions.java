@@ -174,7 +174,8 @@ public final class RaftNodeOptions extends NodeOptions {
         return known != null && known.activity().isBusy();
     }
 
-    boolean goesFirst() { return goesFirst;
+    boolean goesFirst() {
+        return goesFirst;
     }
 
     /** Where entries of the leader that the node follows are taken in; {@code otherwise} if nobody told. */
@@ -204,15 +205,19 @@ public final class RaftNodeOptions extends NodeOptions {
         ReplicatorGroup group = replicators;
         ThreadId replicator = group == null ? null : group.getReplicator(peer);
         long next = replicator == null ? 0 : Replicator.getNextIndex(replicator);
-        return next > 0 ? OptionalLong.of(next) : OptionalLong.empty(); }
+        return next > 0 ? OptionalLong.of(next) : OptionalLong.empty();
+    }
 
-/** While this node leads: the replicator to {@code peer} if that is a learner in the other site, else null. */
-public @Nullable StandbyReplicator standby(PeerId peer) {
-ReplicatorGroup group = replicators;
-ThreadId replicator = group == null ? null : group.getReplicator(peer);
-if (replicator == null || !transport.isInOtherSite(peer.getEndpoint())) { return null; }
-SiteLink link = goesFirst ? null : transport.siteLink(peer.getEndpoint());
-return StandbyReplicator.of(replicator, link, getRaftOptions().getMaxBodySize()); }
+    /** While this node leads: the replicator to {@code peer} if that is a learner in the other site, else null. */
+    public @Nullable StandbyReplicator standby(PeerId peer) {
+        ReplicatorGroup group = replicators;
+        ThreadId replicator = group == null ? null : group.getReplicator(peer);
+        if (replicator == null || !transport.isInOtherSite(peer.getEndpoint())) {
+            return null;
+        }
+        SiteLink link = goesFirst ? null : transport.siteLink(peer.getEndpoint());
+        return StandbyReplicator.of(replicator, link, getRaftOptions().getMaxBodySize());
+    }
 
     /**
      * Starts {@code node} with these options, and tells the transport that it runs.
@@ -240,7 +245,7 @@ return StandbyReplicator.of(replicator, link, getRaftOptions().getMaxBodySize())
         }
     }
 
-    private void showLeader(String follower) {
+    void showLeader(String follower) {
         ReplicatorGroup group = replicators;
         if (group != null) {
             Heartbeats.send(group, follower);

@@ -63,7 +63,7 @@ public final class RaftTransport implements AutoCloseable {
     private final Map<NodeAddress, RetryPace> retryPaces = new ConcurrentHashMap<>();
     private final Map<NodeAddress, RetryPace> busyRetryPaces = new ConcurrentHashMap<>();
     private final Map<Endpoint, SiteLink> siteLinks = new ConcurrentHashMap<>();
-private final AtomicBoolean closed = new AtomicBoolean();
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     private RaftTransport(TransportOptions options, EventLoops eventLoops) {
         this.options = options;
@@ -127,21 +127,28 @@ private final AtomicBoolean closed = new AtomicBoolean();
 
     void call(Endpoint peer, Message request, long timeoutMillis, Executor executor, Reply reply)
             throws RemotingException {
-        call(peer, request, false, timeoutMillis, executor, reply); }
+        call(peer, request, false, timeoutMillis, executor, reply);
+    }
 
-void call(Endpoint peer, Message request, boolean first, long timeoutMillis, Executor executor, Reply reply) throws RemotingException {
-network.call(new NodeAddress(peer.getIp(), peer.getPort()), request, first, timeoutMillis, executor, reply); }
+    void call(Endpoint peer, Message request, boolean first, long timeoutMillis, Executor executor, Reply reply)
+            throws RemotingException {
+        network.call(new NodeAddress(peer.getIp(), peer.getPort()), request, first, timeoutMillis, executor, reply);
+    }
 
-boolean isInOtherSite(Endpoint peer) { return liveness.isInOtherSite(peer.getIp(), peer.getPort()); }
+    boolean isInOtherSite(Endpoint peer) {
+        return liveness.isInOtherSite(peer.getIp(), peer.getPort());
+    }
 
-SiteLink siteLink(Endpoint peer) {
-return siteLinks.computeIfAbsent(peer, first -> {
-NodeAddress address = new NodeAddress(peer.getIp(), peer.getPort());
-ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("raft-" + endpoint.getPort() + "-standby", true));
-thread.setKeepAliveTime(HOUSEKEEPING_SECONDS, TimeUnit.SECONDS);
-thread.allowCoreThreadTimeOut(true);
-return new SiteLink(thread, () -> network.unansweredBytes(address));
-}); }
+    SiteLink siteLink(Endpoint peer) {
+        return siteLinks.computeIfAbsent(peer, first -> {
+            NodeAddress address = new NodeAddress(peer.getIp(), peer.getPort());
+            ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+                    1, new DefaultThreadFactory("raft-" + endpoint.getPort() + "-standby", true));
+            thread.setKeepAliveTime(HOUSEKEEPING_SECONDS, TimeUnit.SECONDS);
+            thread.allowCoreThreadTimeOut(true);
+            return new SiteLink(thread, () -> network.unansweredBytes(address));
+        });
+    }
 
     /** For tests: until {@code thaw} opens this node's network does nothing, as if the process were paused. */
     void freeze(CountDownLatch thaw) {
@@ -265,6 +272,6 @@ return new SiteLink(thread, () -> network.unansweredBytes(address));
         liveness.close();
         network.close();
         siteLinks.values().forEach(SiteLink::close);
-lanes.close();
+        lanes.close();
     }
 }

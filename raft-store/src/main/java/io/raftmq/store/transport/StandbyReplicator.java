@@ -1,5 +1,4 @@
 package io.raftmq.store.transport;
-import java.util.concurrent.atomic.AtomicLong;
 
 import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.option.ReplicatorOptions;
@@ -11,6 +10,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ public final class StandbyReplicator {
     /** With any other id the replicator would not ask to wait again, and could miss its turn. */
     private static final long NOT_WAITING = -1;
 
-private static final long UNKNOWN = Long.MAX_VALUE;
+    private static final long UNKNOWN = Long.MAX_VALUE;
 
     private final ThreadId id;
     private final LogManager log;
@@ -63,7 +63,7 @@ private static final long UNKNOWN = Long.MAX_VALUE;
             } finally {
                 id.unlock();
             }
-            
+
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }
@@ -90,20 +90,29 @@ private static final long UNKNOWN = Long.MAX_VALUE;
 
     /** The first entry that the learner has not acknowledged; 0 if it has not responded to this leader. Waits for the replicator's lock. */
     public long nextIndex() {
-long next = Replicator.getNextIndex(id);
-if (next > 0 && completeAt.get() == UNKNOWN) { completeAt.compareAndSet(UNKNOWN, log.getLastLogIndex()); }
-return next; }
+        long next = Replicator.getNextIndex(id);
+        if (next > 0 && completeAt.get() == UNKNOWN) {
+            completeAt.compareAndSet(UNKNOWN, log.getLastLogIndex());
+        }
+        return next;
+    }
 
     /** The log's end when the learner first responded or last got a snapshot. Its state refers to no later entry that it lacks. */
     public long completeAt() {
         return completeAt.get();
     }
 
-    void beforeSnapshotResponse() { completeAt.set(log.getLastLogIndex()); }
+    void beforeSnapshotResponse() {
+        completeAt.set(log.getLastLogIndex());
+    }
 
-void afterResponse() { if (completeAt.get() == UNKNOWN) { var unused = nextIndex(); } }
+    void afterResponse() {
+        if (completeAt.get() == UNKNOWN) {
+            var unused = nextIndex();
+        }
+    }
 
-private void takeTurn() {
+    private void takeTurn() {
         LogManager.NewLogCallback callback = resume;
         sending = Thread.currentThread();
         try {

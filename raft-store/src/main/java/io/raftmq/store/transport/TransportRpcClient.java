@@ -1,8 +1,7 @@
 package io.raftmq.store.transport;
-import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
-import com.alipay.sofa.jraft.entity.PeerId;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.RpcOptions;
@@ -13,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -128,9 +128,11 @@ final class TransportRpcClient implements RpcClient {
         Message whole =
                 request instanceof AppendEntriesRequest append ? PayloadBypass.completed(append) : (Message) request;
         RaftTransport to = required();
-        boolean crossesSites = to.isInOtherSite(endpoint) && (request instanceof AppendEntriesRequest || request instanceof InstallSnapshotRequest);
-Executor executor = crossesSites && !goesFirst() ? to.siteLink(endpoint).executor() : executorOf(request, callback, to);
-Reply toJraft = (response, failure) -> {
+        boolean crossesSites = to.isInOtherSite(endpoint)
+                && (request instanceof AppendEntriesRequest || request instanceof InstallSnapshotRequest);
+        Executor executor =
+                crossesSites && !goesFirst() ? to.siteLink(endpoint).executor() : executorOf(request, callback, to);
+        Reply toJraft = (response, failure) -> {
             if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !givesVote(response)) {
                 refused();
             }
@@ -142,10 +144,12 @@ Reply toJraft = (response, failure) -> {
             }
         };
         Reply reply = crossesSites ? tracked(request, toJraft) : toJraft;
-if (whole instanceof AppendEntriesRequest append && to.hasNodeLiveness() && nudger != null) {
+        if (whole instanceof AppendEntriesRequest append && to.hasNodeLiveness() && nudger != null) {
             nudger.onSending(append);
         }
-        long timeout = crossesSites && !MessageType.isHeartbeat(whole) ? Math.max(timeoutMillis, SiteLink.TIMEOUT_MILLIS) : timeoutFor(request, timeoutMillis, to.timeoutScale());
+        long timeout = crossesSites && !MessageType.isHeartbeat(whole)
+                ? Math.max(timeoutMillis, SiteLink.TIMEOUT_MILLIS)
+                : timeoutFor(request, timeoutMillis, to.timeoutScale());
         RaftNodeOptions node = options;
         if (request instanceof RequestVoteRequest) {
             send(to, endpoint, whole, timeout, executor, timed(to, endpoint, reply));
@@ -204,19 +208,30 @@ if (whole instanceof AppendEntriesRequest append && to.hasNodeLiveness() && nudg
     }
 
     /** Shows a response from the other site to the {@link StandbyReplicator}, which the first one installs. */
-private Reply tracked(Object request, Reply reply) {
-String peer = request instanceof AppendEntriesRequest append ? append.getPeerId() : ((InstallSnapshotRequest) request).getPeerId();
-return (response, failure) -> {
-RaftNodeOptions node = options;
-StandbyReplicator standby = node == null ? null : node.standby(PeerId.parsePeer(peer));
-if (standby != null && request instanceof InstallSnapshotRequest) { standby.beforeSnapshotResponse(); }
-reply.complete(response, failure);
-if (standby != null) { standby.afterResponse(); }
-}; }
+    private Reply tracked(Object request, Reply reply) {
+        String peer = request instanceof AppendEntriesRequest append
+                ? append.getPeerId()
+                : ((InstallSnapshotRequest) request).getPeerId();
+        return (response, failure) -> {
+            RaftNodeOptions node = options;
+            StandbyReplicator standby = node == null ? null : node.standby(PeerId.parsePeer(peer));
+            if (node != null && standby != null && response != null && request instanceof InstallSnapshotRequest) {
+                standby.beforeSnapshotResponse();
+                node.showLeader(peer); // a new replica refuses snapshots until it has had a heartbeat
+            }
+            reply.complete(response, failure);
+            if (standby != null) {
+                standby.afterResponse();
+            }
+        };
+    }
 
-private boolean goesFirst() { RaftNodeOptions node = options; return node != null && node.goesFirst(); }
+    private boolean goesFirst() {
+        RaftNodeOptions node = options;
+        return node != null && node.goesFirst();
+    }
 
-private void send(
+    private void send(
             RaftTransport to, Endpoint endpoint, Message request, long timeoutMillis, Executor executor, Reply reply) {
         try {
             to.call(endpoint, request, to.isInOtherSite(endpoint) && goesFirst(), timeoutMillis, executor, reply);

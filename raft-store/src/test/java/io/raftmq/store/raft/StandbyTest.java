@@ -6,7 +6,6 @@ import io.raftmq.store.CopyLag;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -77,8 +76,9 @@ class StandbyTest {
     @Test
     void aStateWithoutItsMessagesIsIncompleteAndHoldsNoTrimUnderPressure() {
         trim();
-        standby.store().appendGate((group, bytes, committed) -> bytes < 256 << 10);
-        long refused = cluster.propose(GROUP, 1, "x".repeat(512 << 10));
+        standby.store()
+                .appendGate((id, bytes, committed) -> standby.group(id).state().appliedIndex() == 0);
+        long refused = cluster.propose(GROUP, 1, "refused");
         Cluster.awaitApplied(active, GROUP, refused);
         standby.start(GROUP, Set.of());
         Cluster.awaitApplied(standby, GROUP, refused);
@@ -87,6 +87,7 @@ class StandbyTest {
         assertThat(awaitLag(any -> true).complete()).isFalse();
 
         trim();
+        standby.store().appendGate((id, bytes, committed) -> true);
         awaitLag(CURRENT::equals);
         Await.until("a complete copy", standby.group(GROUP)::isComplete);
     }
@@ -107,6 +108,7 @@ class StandbyTest {
     }
 
     private CopyLag awaitLag(Predicate<CopyLag> expected) {
-        return Await.value("the standby's lag", () -> leader().copyLag(standby.self).filter(expected));
+        return Await.value(
+                "the standby's lag", () -> leader().copyLag(standby.self).filter(expected));
     }
 }

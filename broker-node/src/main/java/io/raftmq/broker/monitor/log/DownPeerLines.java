@@ -12,15 +12,20 @@ import java.util.Set;
 public final class DownPeerLines extends Filter<ILoggingEvent> {
     private static final Set<String> REPEATED = Set.of(
             "Fail to issue RPC to {}, consecutiveErrorTimes={}, error={}, groupId={}",
+            "Fail to install snapshot at peer={}, error={}, group id={}",
             "Node {} PreVote to {} error: {}.",
             "Node {} RequestVote to {} error: {}.");
     /** The transport's own words; the same texts tell of a node that is there and whose replica is not. */
     private static final String DOWN = " is down: ";
 
+    /** A full node logs its own warning. */
+    private static final Set<String> FULL = Set.of("the disk is full", "no room for the replica");
+
     @Override
     public FilterReply decide(ILoggingEvent event) {
         return REPEATED.contains(event.getMessage())
-                        && event.getFormattedMessage().contains(DOWN)
+                        && (event.getFormattedMessage().contains(DOWN)
+                                || FULL.stream().anyMatch(event.getFormattedMessage()::contains))
                 ? FilterReply.DENY
                 : FilterReply.NEUTRAL;
     }

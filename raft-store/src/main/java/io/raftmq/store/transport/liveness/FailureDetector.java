@@ -109,11 +109,15 @@ public final class FailureDetector {
      * Looks whether {@code peer} was silent for too long. To be called regularly by who has just read all that had come from it, since
      * otherwise a reader that was held up would take its own silence for the peer's.
      */
-    public List<Change> judge(NodeAddress peer, long nowNanos) { return judge(peer, nowNanos, 0); }
+    public List<Change> judge(NodeAddress peer, long nowNanos) {
+        return judge(peer, nowNanos, 0);
+    }
 
-synchronized List<Change> judge(NodeAddress peer, long nowNanos, long extraSilenceNanos) {
+    synchronized List<Change> judge(NodeAddress peer, long nowNanos, long extraSilenceNanos) {
         PeerHealth health = peers.get(peer);
-        return health == null ? List.of() : change(peer, health, health.onTurn(nowNanos, scale.ofNanos(silenceNanos) + extraSilenceNanos));
+        return health == null
+                ? List.of()
+                : change(peer, health, health.onTurn(nowNanos, scale.ofNanos(silenceNanos) + extraSilenceNanos));
     }
 
     /**

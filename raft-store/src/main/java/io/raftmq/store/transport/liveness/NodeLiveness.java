@@ -1,5 +1,4 @@
 package io.raftmq.store.transport.liveness;
-import java.util.Set;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.store.transport.net.DiskReport;
@@ -7,6 +6,7 @@ import io.raftmq.store.transport.net.LinkObserver;
 import io.raftmq.store.transport.net.NodeAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -25,11 +25,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeLiveness implements LinkObserver, AutoCloseable {
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(450);
-    
-/** Added for a peer in the other site, to its allowed silence and to the timeouts of its connections. */
-private static final long OTHER_SITE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-private static final long BLACKOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Added for a peer in the other site, to its allowed silence and to the timeouts of its connections. */
+    private static final long OTHER_SITE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long BLACKOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long TICK_MILLIS = 50;
     private static final long LOGGED_SLACK_MILLIS = 1_000;
 
@@ -51,7 +51,7 @@ private static final long BLACKOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService thread;
     private final ScheduledFuture<?> ticking;
-private volatile Set<NodeAddress> otherSite = Set.of();
+    private volatile Set<NodeAddress> otherSite = Set.of();
     // On that thread:
     private long tickedNanos = System.nanoTime();
     private boolean overloadLogged;
@@ -77,15 +77,24 @@ private volatile Set<NodeAddress> otherSite = Set.of();
     }
 
     /** Sets the peers in the other site. They may be silent for longer, and their delays lengthen no timeout of this node. */
-public void otherSite(Collection<NodeAddress> peers) { otherSite = Set.copyOf(peers); overload.ignore(otherSite); }
+    public void otherSite(Collection<NodeAddress> peers) {
+        otherSite = Set.copyOf(peers);
+        overload.ignore(otherSite);
+    }
 
-public boolean hasOtherSite() { return !otherSite.isEmpty(); }
+    public boolean hasOtherSite() {
+        return !otherSite.isEmpty();
+    }
 
-public boolean isInOtherSite(String host, int port) { return hasOtherSite() && otherSite.contains(new NodeAddress(host, port)); }
+    public boolean isInOtherSite(String host, int port) {
+        return hasOtherSite() && otherSite.contains(new NodeAddress(host, port));
+    }
 
-private long distanceNanos(NodeAddress peer) { return otherSite.contains(peer) ? OTHER_SITE_NANOS : 0; }
+    private long distanceNanos(NodeAddress peer) {
+        return otherSite.contains(peer) ? OTHER_SITE_NANOS : 0;
+    }
 
-/** Peers, and this process, may be silent for at least that much longer. */
+    /** Peers, and this process, may be silent for at least that much longer. */
     public void toleratePauses(long millis) {
         overload.tolerate(TimeUnit.MILLISECONDS.toNanos(millis));
     }
@@ -164,7 +173,9 @@ private long distanceNanos(NodeAddress peer) { return otherSite.contains(peer) ?
 
     @Override
     public long slackNanos(@Nullable NodeAddress peer) {
-        return peer == null ? overload.detectionSlackNanos() : overload.connectionSlackNanos(peer, System.nanoTime()) + distanceNanos(peer);
+        return peer == null
+                ? overload.detectionSlackNanos()
+                : overload.connectionSlackNanos(peer, System.nanoTime()) + distanceNanos(peer);
     }
 
     @Override

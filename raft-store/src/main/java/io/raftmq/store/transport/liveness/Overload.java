@@ -1,10 +1,10 @@
 package io.raftmq.store.transport.liveness;
-import java.util.Set;
 
 import io.raftmq.store.transport.net.NodeAddress;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -30,10 +30,12 @@ public final class Overload {
     private volatile long detectionSlackNanos;
     private volatile long requestSlackNanos;
     private long toleratedNanos;
-private Set<NodeAddress> ignored = Set.of();
+    private Set<NodeAddress> ignored = Set.of();
 
-/** Sets the peers that no majority needs. */
-synchronized void ignore(Set<NodeAddress> others) { ignored = others; }
+    /** Sets the peers that no majority needs. */
+    synchronized void ignore(Set<NodeAddress> others) {
+        ignored = others;
+    }
 
     /** Sets the least slack for failure detection. Elections are not slowed. */
     synchronized void tolerate(long pauseNanos) {
@@ -84,10 +86,13 @@ synchronized void ignore(Set<NodeAddress> others) { ignored = others; }
     private long ofMajority(ToLongFunction<Peer> delayOf, Predicate<NodeAddress> isSuspect) {
         long[] live = new long[peers.size()];
         int count = 0;
-int all = 0;
+        int all = 0;
         long slowest = 0;
-        for (Map.Entry<NodeAddress, Peer> peer : peers.entrySet()) {if (ignored.contains(peer.getKey())) { continue; }
-all++;
+        for (Map.Entry<NodeAddress, Peer> peer : peers.entrySet()) {
+            if (ignored.contains(peer.getKey())) {
+                continue;
+            }
+            all++;
             long delay = delayOf.applyAsLong(peer.getValue());
             slowest = Math.max(slowest, delay);
             if (!isSuspect.test(peer.getKey())) {

@@ -95,10 +95,15 @@ public final class NodeNetwork implements AutoCloseable {
     }
 
     /** As {@link PeerLink#call}. */
-    public void call(NodeAddress peer, Message request, long timeoutMillis, Executor executor, Reply reply) throws RemotingException {call(peer, request, false, timeoutMillis, executor, reply); }
+    public void call(NodeAddress peer, Message request, long timeoutMillis, Executor executor, Reply reply)
+            throws RemotingException {
+        call(peer, request, false, timeoutMillis, executor, reply);
+    }
 
-/** The same; with {@code first} the request overtakes queued entries, whatever its type. */
-public void call(NodeAddress peer, Message request, boolean first, long timeoutMillis, Executor executor, Reply reply) throws RemotingException {
+    /** The same; with {@code first} the request overtakes queued entries, whatever its type. */
+    public void call(
+            NodeAddress peer, Message request, boolean first, long timeoutMillis, Executor executor, Reply reply)
+            throws RemotingException {
         if (closed) {
             throw new RemotingException("this node's transport is closed");
         }

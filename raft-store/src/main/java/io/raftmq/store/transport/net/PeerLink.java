@@ -96,7 +96,8 @@ final class PeerLink implements PeerConnection.Owner {
      * @throws RemotingException if it was not sent, at once: the peer is down, too many bytes are unanswered, or the
      *     message is too long. {@code reply} is not called then.
      */
-    void call(Message request, boolean first, long timeoutMillis, Executor executor, Reply reply) throws RemotingException {
+    void call(Message request, boolean first, long timeoutMillis, Executor executor, Reply reply)
+            throws RemotingException {
         lastUsedNanos = System.nanoTime();
         refuseIfDown();
         MessageType type = MessageType.of(request);
@@ -111,7 +112,8 @@ final class PeerLink implements PeerConnection.Owner {
                     "more than " + settings.maxUnansweredBytes() + " bytes are in flight to " + peer + "; retry later");
         }
         try {
-            if (!outbox.offer(frame, call, first ? MessageType.Urgency.URGENT : type.urgencyOf(request)) && pending.withdraw(call)) {
+            if (!outbox.offer(frame, call, first ? MessageType.Urgency.URGENT : type.urgencyOf(request))
+                    && pending.withdraw(call)) {
                 throw new RemotingException("the send queue to " + peer + " is full; retry later");
             }
             connectInBackground();

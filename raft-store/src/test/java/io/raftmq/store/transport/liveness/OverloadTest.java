@@ -92,6 +92,16 @@ class OverloadTest {
     }
 
     @Test
+    void aSlowOtherSiteLengthensNoTimeout() {
+        overload.ignore(Set.of(A));
+        delays(pings(A), 300, 1_200);
+        suspects.add(B);
+
+        assertSlack(0, 0);
+        assertThat(overload.connectionSlackNanos(A, now)).isEqualTo(2_000 * MILLI);
+    }
+
+    @Test
     void slowVotesLengthenElectionsButNotFailureDetection() {
         delays(votes(A).andThen(votes(B)), 300, 1_200);
         assertSlack(0, 2_000);

@@ -41,6 +41,26 @@ class NodeNetworkTest {
     }
 
     @Test
+    void entriesThatGoFirstOvertakeQueuedOnes() throws Exception {
+        CompletableFuture<Integer> firstBytes = new CompletableFuture<>();
+        NodeAddress server = listen((from, frame) -> {
+            firstBytes.complete(frame.payload().readableBytes());
+            TestNetworks.answer(from, frame);
+        });
+        NodeNetwork client = open("c");
+        CompletableFuture<Void> queued = new CompletableFuture<>();
+        client.onEveryEventLoop(queued::join);
+        try {
+            client.call(server, TestNetworks.entries(1), false, 60_000, Runnable::run, (response, failure) -> {});
+            client.call(server, TestNetworks.entries(2), true, 60_000, Runnable::run, (response, failure) -> {});
+        } finally {
+            queued.complete(null);
+        }
+
+        assertThat(firstBytes.get(60, TimeUnit.SECONDS)).isEqualTo(2);
+    }
+
+    @Test
     void aPeersClockIsKnownBeforeItsFirstAnswer() throws Exception {
         NodeAddress server = listen(TestNetworks::answer);
         AtomicInteger pongs = new AtomicInteger();
