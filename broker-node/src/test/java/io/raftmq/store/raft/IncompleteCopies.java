@@ -16,8 +16,11 @@ public final class IncompleteCopies {
 
     /** The log ends before the first entry that contains the text. */
     public static void cutBefore(Path dataDir, GroupId id, String text) {
-        RaftStoreOptions options = RaftStoreOptions.of(dataDir.resolve("store"), "test", new PeerAddress("127.0.0.1", 1, 0));
-        FaultHandler faults = (what, cause) -> { throw new AssertionError(what, cause); };
+        RaftStoreOptions options =
+                RaftStoreOptions.of(dataDir.resolve("store"), "test", new PeerAddress("127.0.0.1", 1, 0));
+        FaultHandler faults = (what, cause) -> {
+            throw new AssertionError(what, cause);
+        };
         try (CommitLog commitLog = CommitLog.open(options.commitLog().withSegments(16 << 20, 1 << 20), faults);
                 StateStore state = StateStore.open(GroupHost.stateOptions(options), faults, commitLog::sync)) {
             GroupLog log = commitLog.group(id);
@@ -25,7 +28,9 @@ public final class IncompleteCopies {
             while (!ISO_8859_1.decode(log.read(index).payload()).toString().contains(text)) {
                 index++;
             }
-            GroupConfiguration first = log.firstIndex() > 1 ? SnapshotMark.read(state, id).lastIncluded() : ConfigurationCodec.decode(log.read(1).payload());
+            GroupConfiguration first = log.firstIndex() > 1
+                    ? SnapshotMark.read(state, id).lastIncluded()
+                    : ConfigurationCodec.decode(log.read(1).payload());
             state.writeLocal(id, new SnapshotMark(first, state.group(id).appliedIndex())::write);
             state.flush();
             log.truncatePrefix(first.index() + 1);

@@ -160,7 +160,7 @@ public final class LocalSurvivor implements Survivor {
                             plan,
                             Surveys.image(store, group.getAfterIndex()),
                             StoppedStore.firstPayloadIndex(group.getAfterIndex()))
-                    : List.of(PartitionJumps.entry());
+                    : List.of(PartitionJumps.entry(group.getReusesOffsets()));
 
             beforeWrite.run();
             store.continueLog(id, group.getAfterIndex(), group.getTerm(), payloads, voters);

@@ -114,6 +114,10 @@ final class Planner {
                         || plan.getGroupsList().stream().anyMatch(RecoveryGroup::hasLoss))) {
             plan.setRaisedLevel(FeatureLevel.LOST_ENTRIES);
         }
+        if (Math.max(metadata.getFeatureLevel(), plan.getRaisedLevel()) >= FeatureLevel.LOST_ENTRIES) {
+            plan.getGroupsBuilderList()
+                    .forEach(group -> group.setReusesOffsets(group.getOutcome() != RecoveryOutcome.RECOVERY_COMPLETE));
+        }
         String id = ClusterLineage.successor(
                 metadata.getClusterId(),
                 HexFormat.of().formatHex(Surveys.hash(plan.build()).toByteArray(), 0, SUFFIX_BYTES));

@@ -154,120 +154,125 @@ final class PlannerTest {
     }
 
     @Test
-void aPromotionMakesCompleteLearnersVoters() {
-sites("bbaaa", "a", false);
-place(3, 4, 5);
-one.addCopies(copy(9, 9, 3, 4, 5));
-two.addCopies(copy(10, 12, 3, 4, 5).setLogEndOffset(120));
+    void aPromotionMakesCompleteLearnersVoters() {
+        sites("bbaaa", "a", false);
+        place(3, 4, 5);
+        one.addCopies(copy(9, 9, 3, 4, 5));
+        two.addCopies(copy(10, 12, 3, 4, 5).setLogEndOffset(120));
 
-assertThat(plan().getPromotedSite()).isEqualTo("b");
-assertThat(partition().getOutcome()).isEqualTo(RECOVERY_UNCERTAIN);
-assertThat(partition().getVotersList()).containsExactly(2, 1);
-assertThat(partition().getTargetsList()).containsExactly(2, 1, -1);
-assertThat(partition().getCertainEndOffset()).isEqualTo(100);
-assertThat(partition().getLogEndOffset()).isEqualTo(120);
+        assertThat(plan().getPromotedSite()).isEqualTo("b");
+        assertThat(partition().getOutcome()).isEqualTo(RECOVERY_UNCERTAIN);
+        assertThat(partition().getVotersList()).containsExactly(2, 1);
+        assertThat(partition().getTargetsList()).containsExactly(2, 1, -1);
+        assertThat(partition().getCertainEndOffset()).isEqualTo(100);
+        assertThat(partition().getLogEndOffset()).isEqualTo(120);
+        assertThat(partition().getReusesOffsets()).isTrue();
 
-one.getCopiesBuilder(1).setMember(false);
-assertThat(partition().getVotersList()).containsExactly(2);
-}
+        one.getCopiesBuilder(1).setMember(false);
+        assertThat(partition().getVotersList()).containsExactly(2);
+    }
 
-@Test
-void aPromotionKeepsTheReplicationFactor() {
-sites("bbaaa", "a", false);
-place(3);
-assertThat(partition().getOutcome()).isEqualTo(RECOVERY_EMPTY);
+    @Test
+    void aPromotionKeepsTheReplicationFactor() {
+        sites("bbaaa", "a", false);
+        place(3);
+        assertThat(partition().getOutcome()).isEqualTo(RECOVERY_EMPTY);
 
-one.addCopies(copy(10, 10, 3));
-two.addCopies(copy(9, 9, 3));
-assertThat(partition().getVotersList()).containsExactly(1);
-assertThat(partition().getTargetsList()).containsExactly(1);
-}
+        one.addCopies(copy(10, 10, 3));
+        two.addCopies(copy(9, 9, 3));
+        assertThat(partition().getVotersList()).containsExactly(1);
+        assertThat(partition().getTargetsList()).containsExactly(1);
+    }
 
-@Test
-void anIncompleteCopyIsErasedOnlyIfTheSourceHasAllItsEntries() {
-sites("bbaaa", "a", false);
-place(3, 4, 5);
-one.addCopies(copy(10, 10, 3, 4, 5));
-two.addCopies(incomplete(20, 10));
-assertThat(partition().getSource()).isEqualTo(1);
-assertThat(partition().getCopiedAgainList()).containsExactly(2);
-assertThat(partition().getSetAsideList()).isEmpty();
+    @Test
+    void anIncompleteCopyIsErasedOnlyIfTheSourceHasAllItsEntries() {
+        sites("bbaaa", "a", false);
+        place(3, 4, 5);
+        one.addCopies(copy(10, 10, 3, 4, 5));
+        two.addCopies(incomplete(20, 10));
+        assertThat(partition().getSource()).isEqualTo(1);
+        assertThat(partition().getCopiedAgainList()).containsExactly(2);
+        assertThat(partition().getSetAsideList()).isEmpty();
 
-two.setCopies(1, incomplete(20, 11));
-assertThat(partition().getCopiedAgainList()).isEmpty();
-assertThat(partition().getSetAsideList()).containsExactly(2);
-}
+        two.setCopies(1, incomplete(20, 11));
+        assertThat(partition().getCopiedAgainList()).isEmpty();
+        assertThat(partition().getSetAsideList()).containsExactly(2);
+    }
 
-@Test
-void theLongestIncompleteCopyContinuesAndIsCertainOnlyAsFarAsItsLog() {
-sites("bbaaa", "a", false);
-place(3, 4, 5);
-one.addCopies(incomplete(30, 5));
-two.addCopies(incomplete(20, 8));
-assertThat(partition().getVotersList()).containsExactly(2);
-assertThat(partition().getIncomplete()).isTrue();
-assertThat(partition().getCertainEndOffset()).isEqualTo(80);
-assertThat(partition().getCertainTimeMs()).isZero();
+    @Test
+    void theLongestIncompleteCopyContinuesAndIsCertainOnlyAsFarAsItsLog() {
+        sites("bbaaa", "a", false);
+        place(3, 4, 5);
+        one.addCopies(incomplete(30, 5));
+        two.addCopies(incomplete(20, 8));
+        assertThat(partition().getVotersList()).containsExactly(2);
+        assertThat(partition().getIncomplete()).isTrue();
+        assertThat(partition().getCertainEndOffset()).isEqualTo(80);
+        assertThat(partition().getCertainTimeMs()).isZero();
 
-one.getCopiesBuilder(1).setSalvageable(false);
-two.getCopiesBuilder(1).setSalvageable(false);
-assertThat(partition().getOutcome()).isEqualTo(RECOVERY_OFFLINE);
-}
+        one.getCopiesBuilder(1).setSalvageable(false);
+        two.getCopiesBuilder(1).setSalvageable(false);
+        assertThat(partition().getOutcome()).isEqualTo(RECOVERY_OFFLINE);
+    }
 
-@Test
-void aSwitchThatLosesItsDestinationEndsWhereItBegan() {
-sites("aabbb", "b", true);
-place(3, 4, 5);
-one.addCopies(copy(10, 10, 1, 2));
-two.addCopies(copy(9, 9, 1, 2));
+    @Test
+    void aSwitchThatLosesItsDestinationEndsWhereItBegan() {
+        sites("aabbb", "b", true);
+        place(3, 4, 5);
+        one.addCopies(copy(10, 10, 1, 2));
+        two.addCopies(copy(9, 9, 1, 2));
 
-assertThat(plan().getPromotedSite()).isEqualTo("a");
-assertThat(partition().getOutcome()).isEqualTo(RECOVERY_COMPLETE);
-assertThat(partition().getTargetsList()).containsExactly(1, 2, -1);
-}
+        assertThat(plan().getPromotedSite()).isEqualTo("a");
+        assertThat(partition().getOutcome()).isEqualTo(RECOVERY_COMPLETE);
+        assertThat(partition().getTargetsList()).containsExactly(1, 2, -1);
+    }
 
-@Test
-void aSwitchThatLosesItsOriginEndsInItsDestination() {
-sites("bbaaa", "b", true);
-place(1, 2);
-one.addCopies(copy(10, 10, 3, 4));
-two.addCopies(incomplete(10, 4));
+    @Test
+    void aSwitchThatLosesItsOriginEndsInItsDestination() {
+        sites("bbaaa", "b", true);
+        place(1, 2);
+        one.addCopies(copy(10, 10, 3, 4));
+        two.addCopies(incomplete(10, 4));
 
-assertThat(plan().getPromotedSite()).isEqualTo("b");
-assertThat(partition().getVotersList()).containsExactly(1);
-assertThat(partition().getTargetsList()).containsExactly(1, 2);
-}
+        assertThat(plan().getPromotedSite()).isEqualTo("b");
+        assertThat(partition().getVotersList()).containsExactly(1);
+        assertThat(partition().getTargetsList()).containsExactly(1, 2);
+    }
 
-@Test
-void whileAnActiveNodeSurvivesTheStandbyIsOnlyASource() {
-sites("baaaa", "a", false);
-place(3, 4, 5);
-assertThat(plan().getPromotedSite()).isEmpty();
-assertThat(partition().getSource()).as("of an empty partition").isEqualTo(2);
+    @Test
+    void whileAnActiveNodeSurvivesTheStandbyIsOnlyASource() {
+        sites("baaaa", "a", false);
+        place(3, 4, 5);
+        assertThat(plan().getPromotedSite()).isEmpty();
+        assertThat(partition().getSource()).as("of an empty partition").isEqualTo(2);
 
-one.addCopies(copy(10, 10, 3, 4, 5));
-assertThat(partition().getVotersList()).containsExactly(1);
-assertThat(partition().getTargetsList()).containsExactly(2, -1, -1);
+        one.addCopies(copy(10, 10, 3, 4, 5));
+        assertThat(partition().getVotersList()).containsExactly(1);
+        assertThat(partition().getTargetsList()).containsExactly(2, -1, -1);
 
-two.addCopies(copy(10, 10, 3, 4, 5));
-assertThat(partition().getVotersList()).as("with equal logs").containsExactly(2);
-}
+        two.addCopies(copy(10, 10, 3, 4, 5));
+        assertThat(partition().getVotersList()).as("with equal logs").containsExactly(2);
+    }
 
-/** @param names one letter for each node */
-private void sites(String names, String active, boolean switching) {
-for (RecoverySurvey.Builder survey : List.of(one, two)) {
-survey.setActiveSite(active).setSwitching(switching).setFeatureLevel(4);
-survey.getNodesBuilderList().forEach(node -> node.setSite(names.substring(node.getId() - 1, node.getId())));
-}
-}
+    /** @param names one letter for each node */
+    private void sites(String names, String active, boolean switching) {
+        for (RecoverySurvey.Builder survey : List.of(one, two)) {
+            survey.setActiveSite(active).setSwitching(switching).setFeatureLevel(4);
+            survey.getNodesBuilderList().forEach(node -> node.setSite(names.substring(node.getId() - 1, node.getId())));
+        }
+    }
 
-private static RecoveryCopy.Builder incomplete(long snapshot, long received) {
-RecoveryCopy.Builder copy = copy(snapshot, snapshot, 3, 4, 5).setUnusable("entries have not arrived").setMissingEntries(snapshot - received).setSalvageable(true).setTimeMs(1);
-copy.getLossBuilder().addOffsetsBuilder().setFirst(10 * received).setLast(10 * snapshot - 1);
-return copy;
-}
+    private static RecoveryCopy.Builder incomplete(long snapshot, long received) {
+        RecoveryCopy.Builder copy = copy(snapshot, snapshot, 3, 4, 5)
+                .setUnusable("entries have not arrived")
+                .setMissingEntries(snapshot - received)
+                .setSalvageable(true)
+                .setTimeMs(1);
+        copy.getLossBuilder().addOffsetsBuilder().setFirst(10 * received).setLast(10 * snapshot - 1);
+        return copy;
+    }
 
-private RecoveryPlan plan() {
+    private RecoveryPlan plan() {
         return Planner.plan(new TreeMap<>(Map.of(1, one.build(), 2, two.build())), new TreeSet<>(Set.of(3, 4, 5)));
     }
 
