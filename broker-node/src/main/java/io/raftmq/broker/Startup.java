@@ -5,6 +5,7 @@ import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.NodeEndpoint;
 import io.raftmq.broker.config.NodeSizing;
+import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.client.wire.proto.LeaderHint;
 import io.raftmq.client.wire.proto.ListenerInfo;
@@ -56,6 +57,7 @@ final class Startup {
                         .setRaft(config.advertisedHost() + ":" + config.raftPort())
                         .setHttp(config.httpPort() > 0 ? config.advertisedHost() + ":" + config.httpPort() : "")
                         .setRack(config.rack())
+                        .setSite(config.startupValues().text(Setting.NODE_SITE))
                         .setMaxFeatureLevel(level)
                         .setMaxReplicas(config.limits().replicaLimit()))
                 .build();

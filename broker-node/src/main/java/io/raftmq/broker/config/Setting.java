@@ -22,6 +22,11 @@ public enum Setting {
             null,
             "The directory for all of this node's data. It belongs to one node id, and only one process"
                     + " can use it at a time."),
+    NODE_SITE(
+            "node.site",
+            ValueKind.TEXT,
+            "",
+            "The name of this node's site (data center). The nodes of a second site keep standby copies and do not vote."),
     NODE_LOOPS(
             "node.loops",
             ValueKind.INTEGER,

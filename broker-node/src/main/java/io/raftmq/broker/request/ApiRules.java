@@ -75,6 +75,8 @@ final class ApiRules {
                 ApiKey.ALTER_CONFIG,
                 ApiKey.PLAN_REBALANCE,
                 ApiKey.REBALANCE,
+                ApiKey.SWITCH_SITE,
+                ApiKey.REMOVE_SITE,
                 ApiKey.DRAIN_NODE,
                 ApiKey.REMOVE_NODE,
                 ApiKey.SCRUB,

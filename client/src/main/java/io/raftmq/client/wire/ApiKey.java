@@ -167,6 +167,8 @@ import io.raftmq.client.wire.proto.ScrubRequest;
 import io.raftmq.client.wire.proto.ScrubResponse;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
 import io.raftmq.client.wire.proto.SettleClaimResponse;
+import io.raftmq.client.wire.proto.SiteRequest;
+import io.raftmq.client.wire.proto.SiteResponse;
 import io.raftmq.client.wire.proto.SkipMessageRequest;
 import io.raftmq.client.wire.proto.SkipMessageResponse;
 import io.raftmq.client.wire.proto.SubscribeRequest;
@@ -272,6 +274,8 @@ public final class ApiKey<Q extends Message, A extends Message> {
     public static final ApiKey<DeleteTopicRequest, DeleteTopicResponse> DELETE_TOPIC =
             api(42, METADATA_LEADER, AUDITED, ONCE);
     public static final ApiKey<RebalanceRequest, RebalanceResponse> REBALANCE = api(43, METADATA_LEADER, AUDITED, ONCE);
+    public static final ApiKey<SiteRequest, SiteResponse> SWITCH_SITE = api(230, METADATA_LEADER, AUDITED, REPEATABLE);
+    public static final ApiKey<SiteRequest, SiteResponse> REMOVE_SITE = api(231, METADATA_LEADER, AUDITED, ONCE);
     public static final ApiKey<BackupMetadataRequest, BackupMetadataResponse> BACKUP_METADATA =
             api(44, METADATA_LEADER, DATA, REPEATABLE);
     public static final ApiKey<BackupMetadataRequest, BackupMetadataResponse> BACKUP_USERS =

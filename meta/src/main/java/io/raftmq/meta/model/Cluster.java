@@ -28,7 +28,8 @@ public record Cluster(
         long nextProducerId,
         long subscriptionFloor,
         List<String> formerIds,
-        String tierMarker) {
+        String tierMarker,
+        Sites sites) {
     /** Adds the current id to the former ones. */
     public Cluster retiringId() {
         List<String> ids = Stream.concat(formerIds.stream(), Stream.of(id)).toList();
@@ -42,7 +43,8 @@ public record Cluster(
                 nextProducerId,
                 subscriptionFloor,
                 ids,
-                tierMarker);
+                tierMarker,
+                sites);
     }
 
     public Cluster withIndex(long value) {
@@ -56,7 +58,8 @@ public record Cluster(
                 nextProducerId,
                 subscriptionFloor,
                 formerIds,
-                tierMarker);
+                tierMarker,
+                sites);
     }
 
     public Cluster withId(String value) {
@@ -70,7 +73,8 @@ public record Cluster(
                 nextProducerId,
                 subscriptionFloor,
                 formerIds,
-                tierMarker);
+                tierMarker,
+                sites);
     }
 
     public Cluster withFeatureLevel(int value) {
@@ -84,7 +88,8 @@ public record Cluster(
                 nextProducerId,
                 subscriptionFloor,
                 formerIds,
-                tierMarker);
+                tierMarker,
+                sites);
     }
 
     public Cluster withSettings(ClusterSettings value) {
@@ -98,7 +103,8 @@ public record Cluster(
                 nextProducerId,
                 subscriptionFloor,
                 formerIds,
-                tierMarker);
+                tierMarker,
+                sites);
     }
 
     public Cluster withMetaGroup(Membership value) {
@@ -112,7 +118,8 @@ public record Cluster(
                 nextProducerId,
                 subscriptionFloor,
                 formerIds,
-                tierMarker);
+                tierMarker,
+                sites);
     }
 
     public Cluster withNextTopicUid(long value) {
@@ -126,7 +133,8 @@ public record Cluster(
                 nextProducerId,
                 subscriptionFloor,
                 formerIds,
-                tierMarker);
+                tierMarker,
+                sites);
     }
 
     public Cluster withNextProducerId(long value) {
@@ -140,7 +148,8 @@ public record Cluster(
                 value,
                 subscriptionFloor,
                 formerIds,
-                tierMarker);
+                tierMarker,
+                sites);
     }
 
     public Cluster withSubscriptionFloor(long value) {
@@ -154,7 +163,8 @@ public record Cluster(
                 nextProducerId,
                 value,
                 formerIds,
-                tierMarker);
+                tierMarker,
+                sites);
     }
 
     public Cluster withTierMarker(String value) {
@@ -168,6 +178,22 @@ public record Cluster(
                 nextProducerId,
                 subscriptionFloor,
                 formerIds,
+                value,
+                sites);
+    }
+
+    public Cluster withSites(Sites value) {
+        return new Cluster(
+                index,
+                id,
+                featureLevel,
+                settings,
+                metaGroup,
+                nextTopicUid,
+                nextProducerId,
+                subscriptionFloor,
+                formerIds,
+                tierMarker,
                 value);
     }
 }

@@ -75,7 +75,18 @@ public record MetadataImage(
 
     /** Before the first entry. */
     public static final MetadataImage EMPTY = new MetadataImage(
-            new Cluster(0, "", 1, ClusterSettings.DEFAULT, new Membership(Set.of(), Set.of()), 1, 1, 0, List.of(), ""),
+            new Cluster(
+                    0,
+                    "",
+                    1,
+                    ClusterSettings.DEFAULT,
+                    new Membership(Set.of(), Set.of()),
+                    1,
+                    1,
+                    0,
+                    List.of(),
+                    "",
+                    Sites.NONE),
             PersistentMap.empty(),
             PersistentMap.empty(),
             PersistentMap.empty(),
@@ -108,6 +119,15 @@ public record MetadataImage(
 
     public ClusterSettings settings() {
         return cluster.settings();
+    }
+
+    public Sites sites() {
+        return cluster.sites();
+    }
+
+    /** See {@link Sites#isStandby}. False for an unknown node. */
+    public boolean isStandby(int nodeId) {
+        return sites().hasStandby() && node(nodeId).filter(sites()::isStandby).isPresent();
     }
 
     public long nextTopicUid() {

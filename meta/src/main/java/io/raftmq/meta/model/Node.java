@@ -18,6 +18,7 @@ import java.util.UUID;
  * @param draining whether its replicas are moving away
  * @param maxFeatureLevel the highest feature level its software can replay
  * @param maxReplicas how many partition replicas it can hold; 0 = unlimited, or not recorded (below feature level 3)
+ * @param site the name of its site; empty if it has none
  */
 public record Node(
         int id,
@@ -30,7 +31,8 @@ public record Node(
         boolean draining,
         int maxFeatureLevel,
         int maxReplicas,
-        NodeEndpoints endpoints) {
+        NodeEndpoints endpoints,
+        String site) {
     public Node {
         directories = List.copyOf(directories);
         if (directories.isEmpty()) {
@@ -49,7 +51,7 @@ public record Node(
             boolean alive,
             boolean draining,
             int maxFeatureLevel) {
-        this(id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, 0, NodeEndpoints.NONE);
+        this(id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, 0, NodeEndpoints.NONE, "");
     }
 
     /** The directory it runs on now. */
@@ -99,7 +101,8 @@ public record Node(
                 draining,
                 maxFeatureLevel,
                 maxReplicas,
-                endpoints);
+                endpoints,
+                site);
     }
 
     public Node withDraining(boolean nowDraining) {
@@ -114,20 +117,38 @@ public record Node(
                 nowDraining,
                 maxFeatureLevel,
                 maxReplicas,
-                endpoints);
+                endpoints,
+                site);
     }
 
     public Node withMaxReplicas(int limit) {
-        return new Node(id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, limit, endpoints);
+        return new Node(
+                id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, limit, endpoints, site);
     }
 
     public Node withEndpoints(NodeEndpoints other) {
         return new Node(
-                id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, maxReplicas, other);
+                id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, maxReplicas, other, site);
     }
 
     /** Where its Raft transport listens. */
     public Endpoint raft() {
         return endpoints.hasMoved() ? endpoints.movedRaft() : Endpoint.of(peer());
+    }
+
+    public Node withSite(String name) {
+        return new Node(
+                id,
+                directories,
+                client,
+                http,
+                rack,
+                epoch,
+                alive,
+                draining,
+                maxFeatureLevel,
+                maxReplicas,
+                endpoints,
+                name);
     }
 }

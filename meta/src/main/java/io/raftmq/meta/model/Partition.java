@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param configurationIndex the Raft index of the reported membership; 0 if unknown
  * @param rebuilding the node whose damaged replica was left out and is to come back empty;
  *     {@link Replica#UNKNOWN_NODE} if none
+ * @param standbys the copies wanted in the other site, as permanent learners
  */
 public record Partition(
         GroupId id,
@@ -33,17 +34,19 @@ public record Partition(
         long term,
         long reportVersion,
         long configurationIndex,
-        int rebuilding) {
+        int rebuilding,
+        List<Replica> standbys) {
     public Partition {
         replicas = List.copyOf(replicas);
         targets = List.copyOf(targets);
         learners = List.copyOf(learners);
+        standbys = List.copyOf(standbys);
     }
 
     /** A partition just placed and not yet started anywhere. */
     public static Partition placed(GroupId id, List<Replica> replicas) {
         return new Partition(
-                id, replicas, List.of(), List.of(), 0, Replica.UNKNOWN_NODE, 0, 0, 0, Replica.UNKNOWN_NODE);
+                id, replicas, List.of(), List.of(), 0, Replica.UNKNOWN_NODE, 0, 0, 0, Replica.UNKNOWN_NODE, List.of());
     }
 
     /** Where the replicas should be: the targets of a move in progress, else where they are. */
@@ -69,14 +72,38 @@ public record Partition(
         return peers(goal().stream().filter(replica -> !replica.isVacancy()).toList());
     }
 
+    /** The learners wanted beside {@link #goalVoters}. During a site switch they may still be voters. */
+    public Set<PeerAddress> goalLearners() {
+        return standbys.isEmpty()
+                ? Set.of()
+                : peers(standbys.stream()
+                        .filter(replica -> !isAmong(goal(), replica.peer()))
+                        .toList());
+    }
+
+    public Partition withStandbys(List<Replica> wanted) {
+        return new Partition(
+                id,
+                replicas,
+                targets,
+                learners,
+                changes,
+                leader,
+                term,
+                reportVersion,
+                configurationIndex,
+                rebuilding,
+                wanted);
+    }
+
     /** The voters as last reported. */
     public Set<PeerAddress> voters() {
         return peers(replicas);
     }
 
-    /** Whether a replica belongs at {@code peer}: as voter, as learner or as the target of a move. */
+    /** Whether a replica belongs at {@code peer}: as voter, as learner, as standby copy or as the target of a move. */
     public boolean belongsTo(PeerAddress peer) {
-        return isAmong(replicas, peer) || isAmong(targets, peer) || isAmong(learners, peer);
+        return isAmong(replicas, peer) || isAmong(targets, peer) || isAmong(learners, peer) || isAmong(standbys, peer);
     }
 
     /** Asked of every partition whenever the metadata changes: no stream. */
@@ -126,7 +153,8 @@ public record Partition(
                 term,
                 reportVersion,
                 configurationIndex,
-                rebuild);
+                rebuild,
+                standbys);
     }
 
     /** This partition as its leader reported it. Voters equal to the targets end the move. */
@@ -144,7 +172,8 @@ public record Partition(
                 newTerm,
                 version,
                 index,
-                rebuilding);
+                rebuilding,
+                standbys);
     }
 
     /** Whether the last report applied is the one of that term and version. */
@@ -154,7 +183,9 @@ public record Partition(
 
     /** Whether the leader whose last report is this one has nothing to do for the membership: it is known, and as wanted. */
     public boolean isAtRest(long reportTerm, long version) {
-        return shows(reportTerm, version) && !moving() && learners.isEmpty();
+        return shows(reportTerm, version)
+                && !moving()
+                && (standbys.isEmpty() ? learners.isEmpty() : peers(learners).equals(goalLearners()));
     }
 
     /** Whether a report of that term and version tells nothing new. */
@@ -171,7 +202,7 @@ public record Partition(
     }
 
     private Stream<Replica> everyone() {
-        return Stream.of(replicas, targets, learners).flatMap(List::stream);
+        return Stream.of(replicas, targets, learners, standbys).flatMap(List::stream);
     }
 
     private static Set<PeerAddress> peers(List<Replica> replicas) {

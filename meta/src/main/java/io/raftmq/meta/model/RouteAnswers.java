@@ -46,6 +46,9 @@ public final class RouteAnswers {
                 .setAutoCreateTopics(image.settings().autoCreateTopics())
                 .setMetadataIndex(image.index())
                 .setMetaLeader(metaLeader)
+                .setActiveSite(image.sites().active())
+                .setStandbySite(image.sites().standby())
+                .setSwitchingFrom(image.sites().switchingFrom())
                 .setFeatureLevel(image.featureLevel());
         image.nodes().values().stream().filter(Node::registered).forEach(node -> answer.addNodes(node(image, node)));
         if (names.isEmpty()) {
@@ -78,6 +81,8 @@ public final class RouteAnswers {
                 .setRaft(node.raft().toString())
                 .setHttp(node.http())
                 .setRack(node.rack())
+                .setSite(node.site())
+                .setStandby(!image.sites().servesClients(node))
                 .setAlive(node.alive())
                 .setEpoch(node.epoch())
                 .setIncarnation(node.incarnation())
@@ -99,6 +104,9 @@ public final class RouteAnswers {
                 .setUid(topic.uid())
                 .setSettings(settings(topic.config()).toBuilder().setRetentionMs(RetentionTimes.of(image, topic)))
                 .setFirstPartitions(topic.firstPartitions());
+        if (image.sites().hasStandby()) {
+            info.getSettingsBuilder().setStandbyReplicas(topic.config().standbyReplicas());
+        }
         Map<PeerAddress, Optional<Node>> nodesAt = new HashMap<>();
         image.partitionsOf(topic)
                 .forEach(partition ->
@@ -112,6 +120,9 @@ public final class RouteAnswers {
         if (config.localRetention().isOn()) {
             settings.setLocalRetentionMs(config.localRetention().ms())
                     .setLocalRetentionBytes(config.localRetention().bytes());
+        }
+        if (config.standbyReplicas() != TopicConfig.DEFAULT_STANDBY_REPLICAS) {
+            settings.setStandbyReplicas(config.standbyReplicas());
         }
         return settings.setReplicationFactor(config.replicationFactor())
                 .setRetentionMs(config.retentionMs())
@@ -146,6 +157,9 @@ public final class RouteAnswers {
                 .setLeaderTerm(now != null ? now.term() : partition.term());
         for (Replica replica : partition.replicas()) {
             info.addReplicas(replica.node());
+        }
+        for (Replica standby : partition.standbys()) {
+            info.addStandbyReplicas(standby.node());
         }
         for (Replica target : partition.targets()) {
             info.addTargetReplicas(target.node());

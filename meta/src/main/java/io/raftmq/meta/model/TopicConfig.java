@@ -13,6 +13,7 @@ import io.raftmq.client.wire.proto.FlushMode;
  * @param maxMessageBytes the largest message accepted, in bytes; default 4 MiB, at most 7 MiB
  * @param dedupeWindowMs milliseconds that a message's dedupe key is remembered, 1 s to 7 days; default 4 h
  * @param diskFullPolicy whether unconsumed messages may be deleted for lack of space
+ * @param standbyReplicas copies of each partition in the standby site, if there is one; 0 to 7
  */
 public record TopicConfig(
         int replicationFactor,
@@ -23,8 +24,10 @@ public record TopicConfig(
         long dedupeWindowMs,
         DiskFullPolicy diskFullPolicy,
         TopicAttributes attributes,
-        LocalRetention localRetention) {
+        LocalRetention localRetention,
+        int standbyReplicas) {
     public static final int MAX_REPLICATION = 7;
+    public static final int DEFAULT_STANDBY_REPLICAS = 1;
     public static final long DEFAULT_RETENTION_MS = 3L * 24 * 60 * 60 * 1000;
     public static final long DEFAULT_DEDUPE_WINDOW_MS = 4L * 60 * 60 * 1000;
     public static final long UNLIMITED = -1;
@@ -48,7 +51,8 @@ public record TopicConfig(
                 dedupeWindowMs,
                 DiskFullPolicy.DISK_FULL_DEFAULT,
                 TopicAttributes.NONE,
-                LocalRetention.OFF);
+                LocalRetention.OFF,
+                DEFAULT_STANDBY_REPLICAS);
     }
 
     public TopicConfig withRetention(long ms, long bytes) {
@@ -61,7 +65,8 @@ public record TopicConfig(
                 dedupeWindowMs,
                 diskFullPolicy,
                 attributes,
-                localRetention);
+                localRetention,
+                standbyReplicas);
     }
 
     public TopicConfig withLocalRetention(LocalRetention value) {
@@ -74,7 +79,8 @@ public record TopicConfig(
                 dedupeWindowMs,
                 diskFullPolicy,
                 attributes,
-                value);
+                value,
+                standbyReplicas);
     }
 
     public TopicConfig withMaxMessageBytes(int value) {
@@ -87,7 +93,8 @@ public record TopicConfig(
                 dedupeWindowMs,
                 diskFullPolicy,
                 attributes,
-                localRetention);
+                localRetention,
+                standbyReplicas);
     }
 
     /** Whether messages that every group has consumed may be deleted before their retention ends. */

@@ -2,6 +2,7 @@ package io.raftmq.meta.record;
 
 import io.raftmq.meta.model.Cluster;
 import io.raftmq.meta.model.ClusterSettings;
+import io.raftmq.meta.model.Sites;
 import io.raftmq.meta.proto.ClusterValue;
 import io.raftmq.meta.proto.MetaGroupChanged;
 import io.raftmq.meta.proto.SettingsChanged;
@@ -40,8 +41,11 @@ public final class ClusterValues {
     }
 
     public static ClusterValue of(Cluster cluster) {
-        return ClusterValue.newBuilder()
-                .setFormat(STATE_FORMAT)
+        ClusterValue.Builder value = ClusterValue.newBuilder();
+        if (!cluster.sites().equals(Sites.NONE)) {
+            value.setSites(SiteValues.of(cluster.sites()));
+        }
+        return value.setFormat(STATE_FORMAT)
                 .setIndex(cluster.index())
                 .setId(cluster.id())
                 .setTierMarker(cluster.tierMarker())
@@ -73,6 +77,7 @@ public final class ClusterValues {
                 value.getNextProducerId(),
                 value.getSubscriptionFloor(),
                 List.copyOf(value.getFormerIdsList()),
-                value.getTierMarker());
+                value.getTierMarker(),
+                SiteValues.from(value.getSites()));
     }
 }

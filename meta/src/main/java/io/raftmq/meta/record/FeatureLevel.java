@@ -118,6 +118,9 @@ public final class FeatureLevel {
     /** From here on a topic can keep its history in an object store: tiered storage. */
     public static final int TIER = 4;
 
+    /** From here on nodes can have a site, and a second site can keep standby copies. */
+    public static final int SITES = 4;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 4;
 

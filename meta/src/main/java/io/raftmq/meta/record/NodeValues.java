@@ -91,6 +91,7 @@ public final class NodeValues {
                 .setPort(node.client().port())
                 .setHttp(node.http())
                 .setRack(node.rack())
+                .setSite(node.site())
                 .setEpoch(node.epoch())
                 .setAlive(node.alive())
                 .setDraining(node.draining())
@@ -125,6 +126,7 @@ public final class NodeValues {
                         value.getListenersList().stream()
                                 .collect(Collectors.toMap(
                                         ListenerValue::getName,
-                                        listener -> new Endpoint(listener.getHost(), listener.getPort())))));
+                                        listener -> new Endpoint(listener.getHost(), listener.getPort())))),
+                value.getSite());
     }
 }

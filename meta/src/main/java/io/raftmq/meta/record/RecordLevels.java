@@ -33,6 +33,7 @@ public final class RecordLevels {
             case USER_CHANGED, USER_DELETED -> FeatureLevel.USERS;
             case NODE_LIMIT_DECLARED -> FeatureLevel.INTEGRITY;
             case TIER_MARKED -> FeatureLevel.TIER;
+            case SITES_CHANGED, STANDBYS_TARGETED -> FeatureLevel.SITES;
             case NUMBERS_SKIPPED -> FeatureLevel.RECOVERY;
             case TOPIC_RESTORED -> FeatureLevel.BACKUP;
             case PARTITION_RESTORE_CHANGED -> FeatureLevel.LOSSLESS_RESTORE;

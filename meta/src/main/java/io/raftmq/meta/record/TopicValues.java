@@ -20,8 +20,11 @@ public final class TopicValues {
     private TopicValues() {}
 
     public static TopicConfigValue of(TopicConfig config) {
-        return TopicConfigValue.newBuilder()
-                .setReplicationFactor(config.replicationFactor())
+        TopicConfigValue.Builder value = TopicConfigValue.newBuilder();
+        if (config.standbyReplicas() != TopicConfig.DEFAULT_STANDBY_REPLICAS) {
+            value.setStandbyReplicas(config.standbyReplicas());
+        }
+        return value.setReplicationFactor(config.replicationFactor())
                 .setRetentionMs(config.retentionMs())
                 .setRetentionBytes(config.retentionBytes())
                 .setFlush(config.flush().getNumber())
@@ -65,7 +68,8 @@ public final class TopicValues {
                         value.getMessageType(),
                         value.getOrdered(),
                         value.getDedupeRetries()),
-                new LocalRetention(value.getLocalRetentionMs(), value.getLocalRetentionBytes()));
+                new LocalRetention(value.getLocalRetentionMs(), value.getLocalRetentionBytes()),
+                value.hasStandbyReplicas() ? value.getStandbyReplicas() : TopicConfig.DEFAULT_STANDBY_REPLICAS);
     }
 
     public static TopicValue of(Topic topic) {
@@ -113,6 +117,7 @@ public final class TopicValues {
                 .addAllReplicas(NodeValues.ofAll(partition.replicas()))
                 .addAllTargets(NodeValues.ofAll(partition.targets()))
                 .addAllLearners(NodeValues.ofAll(partition.learners()))
+                .addAllStandbys(NodeValues.ofAll(partition.standbys()))
                 .setChanges(partition.changes())
                 .setLeader(partition.leader())
                 .setTerm(partition.term())
@@ -133,7 +138,8 @@ public final class TopicValues {
                 value.getTerm(),
                 value.getReportVersion(),
                 value.getConfigurationIndex(),
-                rebuildingFrom(value.getRebuilding()));
+                rebuildingFrom(value.getRebuilding()),
+                NodeValues.fromAll(value.getStandbysList()));
     }
 
     /** The node being rebuilt, as records say it: 0 if none. */

@@ -37,6 +37,8 @@ public final class Decider {
                 (request, image, memory, now) ->
                         nodes.drain(request, image, memory.reports().at(now)));
         on(ApiKey.REMOVE_NODE, nodes::remove);
+        on(ApiKey.SWITCH_SITE, SiteRules::switchTo);
+        on(ApiKey.REMOVE_SITE, SiteRules::remove);
 
         TopicRules topics = new TopicRules();
         on(

@@ -21,6 +21,7 @@ import io.raftmq.meta.proto.PartitionReported;
 import io.raftmq.meta.proto.PartitionRestoreChanged;
 import io.raftmq.meta.proto.QuotaDeleted;
 import io.raftmq.meta.proto.ReplicaList;
+import io.raftmq.meta.proto.StandbysTargeted;
 import io.raftmq.meta.record.AssignmentValues;
 import io.raftmq.meta.record.ClusterValues;
 import io.raftmq.meta.record.FeatureLevel;
@@ -30,6 +31,7 @@ import io.raftmq.meta.record.NodeValues;
 import io.raftmq.meta.record.OverrideValues;
 import io.raftmq.meta.record.QueuedMoveValues;
 import io.raftmq.meta.record.QuotaValues;
+import io.raftmq.meta.record.SiteValues;
 import io.raftmq.meta.record.TopicValues;
 import io.raftmq.meta.record.UnreadableRecordException;
 import io.raftmq.meta.record.UserValues;
@@ -121,6 +123,13 @@ final class Replay {
                 put(partition.withTargets(
                         NodeValues.fromAll(record.getPartitionTargeted().getReplicasList()),
                         TopicValues.rebuildingFrom(record.getPartitionTargeted().getRebuilding())));
+            }
+            case SITES_CHANGED ->
+                draft.cluster(cluster -> cluster.withSites(SiteValues.from(record.getSitesChanged())));
+            case STANDBYS_TARGETED -> {
+                StandbysTargeted change = record.getStandbysTargeted();
+                put(partition(change.getUid(), change.getPartition())
+                        .withStandbys(NodeValues.fromAll(change.getStandbysList())));
             }
             case PARTITION_REPORTED -> report(record.getPartitionReported());
             case GROUP_SUBSCRIBED -> {

@@ -41,7 +41,8 @@ final class TopicLimits {
                                 asked.getMessageType(),
                                 asked.getOrdered(),
                                 asked.getDedupeRetries()),
-                        LocalRetentionRules.of(asked)),
+                        LocalRetentionRules.of(asked),
+                        asked.hasStandbyReplicas() ? asked.getStandbyReplicas() : TopicConfig.DEFAULT_STANDBY_REPLICAS),
                 image);
     }
 
@@ -57,7 +58,8 @@ final class TopicLimits {
                         change.hasDedupeWindowMs() ? change.getDedupeWindowMs() : now.dedupeWindowMs(),
                         change.hasDiskFullPolicy() ? change.getDiskFullPolicy() : now.diskFullPolicy(),
                         changed(now.attributes(), change),
-                        LocalRetentionRules.changed(now.localRetention(), change)),
+                        LocalRetentionRules.changed(now.localRetention(), change),
+                        change.hasStandbyReplicas() ? change.getStandbyReplicas() : now.standbyReplicas()),
                 image);
     }
 
@@ -99,6 +101,10 @@ final class TopicLimits {
                 "disk_full_policy must be DEFAULT, DELETE or REFUSE");
         if (config.diskFullPolicy() != DiskFullPolicy.DISK_FULL_DEFAULT) {
             Bounds.level("a topic's disk-full policy", FeatureLevel.DISK_FULL_POLICY, image);
+        }
+        Bounds.range("standby_replicas", config.standbyReplicas(), 0, TopicConfig.MAX_REPLICATION);
+        if (config.standbyReplicas() != TopicConfig.DEFAULT_STANDBY_REPLICAS) {
+            Bounds.level("standby_replicas", FeatureLevel.SITES, image);
         }
         if (config.localRetention().isOn()) {
             Bounds.level("tiered storage", FeatureLevel.TIER, image);
