@@ -111,6 +111,14 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
+    /** Stops a node without transferring leadership. */
+    void abort(int id) {
+        BrokerNode running = nodes.remove(id);
+        if (running != null) {
+            running.abort();
+        }
+    }
+
     List<BrokerNode> running() {
         return List.copyOf(nodes.values());
     }

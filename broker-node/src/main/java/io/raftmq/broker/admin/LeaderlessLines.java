@@ -1,6 +1,5 @@
 package io.raftmq.broker.admin;
 
-import io.raftmq.broker.replica.host.Availability;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
@@ -18,7 +17,7 @@ public final class LeaderlessLines {
 
     public static List<String> of(NodeView node) {
         Map<Boolean, List<PartitionRuntime>> byUnavailable = node.partitions().all().stream()
-                .filter(replica -> !Availability.hasLeader(replica))
+                .filter(node::lacksLeader)
                 .sorted(Comparator.comparing(PartitionRuntime::id))
                 .collect(Collectors.partitioningBy(node::isUnavailable));
         MetadataImage image = node.meta().image();

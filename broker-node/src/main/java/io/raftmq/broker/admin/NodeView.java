@@ -76,7 +76,7 @@ public record NodeView(
         frontEnds.all().forEach(front -> front.notReadyBecause().ifPresent(reasons::add));
         long leaderless = partitions.all().stream()
                 .filter(partition -> !startOnly || host.awaitsFirstLeader(partition.id()))
-                .filter(partition -> !Availability.hasLeader(partition) && !isUnavailable(partition))
+                .filter(partition -> lacksLeader(partition) && !isUnavailable(partition))
                 .count();
         if (leaderless > 0) {
             reasons.add(Counts.of(leaderless, "replica has", "replicas have") + " no known leader");
@@ -93,9 +93,16 @@ public record NodeView(
 
     /** Replicas here that know no leader. */
     long leaderless() {
-        return partitions.all().stream()
-                .filter(partition -> !Availability.hasLeader(partition))
-                .count();
+        return partitions.all().stream().filter(this::lacksLeader).count();
+    }
+
+    /** A standby copy does not count: in an idle partition it hears from the leader only with the next, rare heartbeat. */
+    boolean lacksLeader(PartitionRuntime replica) {
+        RaftGroup group = replica.group();
+        return !Availability.hasLeader(replica)
+                && !(group != null
+                        && meta.image().isStandby(config.nodeId())
+                        && !group.membership().voters().contains(group.self()));
     }
 
     /** A new replica of a partition that has lost its majority, such as one that release 0.2.0 left offline. */

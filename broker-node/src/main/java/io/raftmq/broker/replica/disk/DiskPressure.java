@@ -17,6 +17,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.placement.Repair;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.RaftGroup;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.raft.RaftStore;
 import java.util.Comparator;
@@ -97,7 +98,12 @@ public final class DiskPressure implements AutoCloseable {
         exchange = new StatusExchange(links, disks);
         trims = new EarlyTrims(partitions, disks, settings, store);
         budget = new StateBudget(disk, partitions, store.logSpace());
-        pause = new FollowerPause(disk, disks, image, System::nanoTime);
+        pause = new FollowerPause(
+                disk,
+                disks,
+                image,
+                id -> store.group(id).filter(RaftGroup::isComplete).isPresent(),
+                System::nanoTime);
         leaders = new LeadersUnderPressure(store, partitions, disks);
     }
 
@@ -149,6 +155,7 @@ public final class DiskPressure implements AutoCloseable {
                 replicaSizes(stats); // first: a replica that is erased meanwhile must not count as staying
         disk.look();
         tiered.releaseCache();
+        store.keepLogForStandby(disk.hasSpaceToSpare());
         DiskStatus.Builder status = DiskStatus.newBuilder();
         DiskWatch.Reading reading = tiered.plan(now, disk.reading(), status);
         // Without room even for an erasure, no replica that is given up would help; moving them all away still does.

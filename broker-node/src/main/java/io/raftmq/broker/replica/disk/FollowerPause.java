@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>a new replica, before the node gets short of space;
+ *   <li>a complete standby copy, before it uses the log's reserve;
  *   <li>a voter that is catching up, if the node would complete a majority that is short;
  *   <li>any voter, before it uses the log's reserve, if the others have ample space.
  * </ul>
@@ -38,6 +39,7 @@ final class FollowerPause implements AppendGate {
     private final DiskWatch disk;
     private final ClusterDisks disks;
     private final Supplier<MetadataImage> image;
+    private final Predicate<GroupId> isComplete;
     private final LongSupplier nanos;
     private final Map<GroupId, Pause> pauses = new ConcurrentHashMap<>();
 
@@ -49,7 +51,13 @@ final class FollowerPause implements AppendGate {
     /** The request that did not fit. */
     private record Pause(long bytes, boolean committed, long confirmedNanos) {}
 
-    FollowerPause(DiskWatch disk, ClusterDisks disks, Supplier<MetadataImage> image, LongSupplier nanos) {
+    FollowerPause(
+            DiskWatch disk,
+            ClusterDisks disks,
+            Supplier<MetadataImage> image,
+            Predicate<GroupId> isComplete,
+            LongSupplier nanos) {
+        this.isComplete = isComplete;
         this.disk = disk;
         this.disks = disks;
         this.image = image;
@@ -85,7 +93,10 @@ final class FollowerPause implements AppendGate {
         }
         Replica own = image.get().node(disks.nodeId()).map(Node::replica).orElse(null);
         if (own == null || !partition.replicas().contains(own)) {
-            return own != null && partition.belongsTo(own.peer());
+            // A standby follows an active site that runs at the trim threshold, and needs the trims ahead in the log.
+            return own != null
+                    && partition.belongsTo(own.peer())
+                    && !(fitsLog && image.get().isStandby(own.node()) && isComplete.test(id));
         }
         int minority = partition.replicas().size() / 2;
         if (!fitsLog) {

@@ -38,7 +38,7 @@ final class StatusExchange {
                     && node.client().port() > 0
                     && node.maxFeatureLevel() >= FeatureLevel.DISK_FULL_POLICY
                     && inFlight.add(node.id())) {
-                calls.add(links.call(
+                CompletableFuture<?> call = links.call(
                                 node.client().host(),
                                 node.client().port(),
                                 ApiKey.DISK_STATUS,
@@ -49,7 +49,10 @@ final class StatusExchange {
                                 disks.heard(status);
                             }
                         })
-                        .handle((done, failure) -> inFlight.remove(node.id())));
+                        .handle((done, failure) -> inFlight.remove(node.id()));
+                if (!image.sites().isStandby(node)) {
+                    calls.add(call);
+                }
             }
         }
         CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))

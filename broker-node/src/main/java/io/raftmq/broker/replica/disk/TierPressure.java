@@ -98,19 +98,16 @@ final class TierPressure {
     void apply(MetadataImage image) {
         for (PartitionRuntime replica : tiered) {
             if (replica.status().leads()) {
-                image.partition(replica.id())
-                        .ifPresent(partition -> apply(
-                                replica,
-                                partition,
-                                image.topic(replica.id().topicUid()).orElseThrow()));
+                image.partition(replica.id()).ifPresent(partition -> apply(replica, partition, image));
             }
         }
     }
 
-    private void apply(PartitionRuntime leader, Partition partition, Topic topic) {
+    private void apply(PartitionRuntime leader, Partition partition, MetadataImage image) {
+        Topic topic = image.topic(leader.id().topicUid()).orElseThrow();
         long below = 0;
         for (ClusterDisks.Entry node : disks.all()) {
-            if (partition.touches(node.status().getNodeId())) {
+            if (mayAsk(node.status().getNodeId(), partition, image)) {
                 below = Math.max(
                         below,
                         node.trims()
@@ -125,6 +122,13 @@ final class TierPressure {
         if (below > 0 && tier.isVerified()) {
             leader.whileLeading(new LocalTrim(below)::apply);
         }
+    }
+
+    /** A standby's disk frees nothing in the active site. */
+    private static boolean mayAsk(int node, Partition partition, MetadataImage image) {
+        return image.isStandby(node)
+                ? partition.replicas().stream().anyMatch(voter -> voter.node() == node)
+                : partition.touches(node);
     }
 
     private List<TrimTarget> targets(long bytes) {

@@ -38,6 +38,11 @@ public final class DiskWatch {
     /** Keeps leaderships from moving back and forth at the trim threshold. */
     public static final int TIGHT_PERCENT = 5;
 
+    /** Both exceed the margin at which tiered topics free their local copies. */
+    private static final int SPARE_PERCENT = 3 * TIGHT_PERCENT;
+
+    private static final int SPARE_SEGMENTS = 4;
+
     private final DiskSpace space;
     private final BrokerConfig.Storage settings;
     private final Supplier<StoreStats> store;
@@ -198,6 +203,11 @@ public final class DiskWatch {
     public synchronized boolean isFileSystemTight() {
         return latest != null
                 && percent(latest.diskTotal() - latest.diskFree(), latest.diskTotal()) >= trimPercent - TIGHT_PERCENT;
+    }
+
+    /** Whether the disk is far from every threshold, so that expired entries may stay for a standby. */
+    public boolean hasSpaceToSpare() {
+        return reading.headroom() > Math.max(capacityBytes() / 100 * SPARE_PERCENT, SPARE_SEGMENTS * segmentBytes());
     }
 
     /** Percent in use. */

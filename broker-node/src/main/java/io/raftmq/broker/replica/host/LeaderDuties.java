@@ -10,6 +10,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.placement.LeaderBalance;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import java.util.List;
 import java.util.Set;
@@ -80,12 +81,19 @@ final class LeaderDuties {
         }
     }
 
+    private static boolean isStandby(MetadataImage image, PeerAddress peer) {
+        return image.nodeAt(peer)
+                .filter(node -> node.peer().equals(peer) && image.sites().isStandby(node))
+                .isPresent();
+    }
+
     private void attend(MetadataImage image, PartitionRuntime runtime) {
         RaftGroup group = runtime.group();
         long term = runtime.status().servingTerm();
         long version = runtime.status().reportVersion();
         if (group != null && term > 0) {
-            image.partition(runtime.id()).ifPresent(known -> mover.attend(group, known, term, version));
+            image.partition(runtime.id())
+                    .ifPresent(known -> mover.attend(group, known, term, version, peer -> isStandby(image, peer)));
         }
     }
 

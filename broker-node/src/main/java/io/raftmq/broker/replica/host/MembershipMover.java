@@ -4,15 +4,18 @@ import io.raftmq.client.wire.proto.PartitionReport;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.placement.MembershipPlan;
 import io.raftmq.meta.placement.MembershipStep;
+import io.raftmq.store.CopyLag;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,8 +62,9 @@ final class MembershipMover {
      * @param term in which this node leads it
      * @param version rises with each change of its membership; read before this is called, so that a report never claims
      *     to be newer than it is
+     * @param isStandby whether a peer is a current node of the standby site
      */
-    void attend(RaftGroup group, Partition known, long term, long version) {
+    void attend(RaftGroup group, Partition known, long term, long version, Predicate<PeerAddress> isStandby) {
         if (underWay.contains(group.id()) || !group.membershipSettled()) {
             return;
         }
@@ -70,7 +74,7 @@ final class MembershipMover {
         }
         Membership membership = group.membership();
         if (known.shows(term, version)) {
-            step(group, membership, known);
+            step(group, membership, known, isStandby);
         } else if (!known.knowsBetter(term, version) && known.goesBack(term, index)) {
             if (refused.add(group.id())) {
                 LOG.error(
@@ -86,9 +90,12 @@ final class MembershipMover {
         }
     }
 
-    private void step(RaftGroup group, Membership membership, Partition wanted) {
+    private void step(RaftGroup group, Membership membership, Partition wanted, Predicate<PeerAddress> isStandby) {
         MembershipStep step = MembershipPlan.nextStep(
-                membership, wanted.goalVoters(), peer -> group.isCaughtUp(peer) && !peers.isPaused(peer, group.id()));
+                membership,
+                wanted.goalVoters(),
+                learners(group, membership, wanted, isStandby),
+                peer -> group.isCaughtUp(peer) && group.isReachable(peer) && !peers.isPaused(peer, group.id()));
         if (wanted.isRebuilding()
                 && step instanceof MembershipStep.ChangeVoters change
                 && !leavesMajority(group, membership, change.voters())) {
@@ -110,6 +117,23 @@ final class MembershipMover {
                         failure.getMessage());
             }
         });
+    }
+
+    /** The wanted learners. Standby copies that are being replaced stay until a wanted one is complete. */
+    private static Set<PeerAddress> learners(
+            RaftGroup group, Membership now, Partition wanted, Predicate<PeerAddress> isStandby) {
+        Set<PeerAddress> goal = wanted.goalLearners();
+        if (goal.isEmpty()
+                || goal.stream()
+                        .filter(group::isReachable)
+                        .flatMap(peer -> group.copyLag(peer).stream())
+                        .anyMatch(CopyLag::complete)) {
+            return goal;
+        }
+        Set<PeerAddress> all = new HashSet<>(goal);
+        now.learners().stream().filter(isStandby).forEach(all::add);
+        all.removeAll(wanted.goalVoters());
+        return all;
     }
 
     /** A replica is left out only while the others, by themselves, store what a majority of today's voters must. */

@@ -6,6 +6,7 @@ import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.broker.replica.runtime.RuntimeServices;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Node;
 import io.raftmq.meta.placement.Repair;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
@@ -303,6 +304,10 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private void reconcile() {
         replicas.findImported().forEach(due::mark);
         MetadataImage now = image.get();
+        store.otherSite(now.nodes().values().stream()
+                .filter(node -> now.sites().isStandby(node) != now.isStandby(nodeId))
+                .map(Node::peer)
+                .toList());
         due.round(now, epoch.getAsLong(), nanos(), ids -> {
             replicas.startMissing(now, ids, this::attendBetweenStarts);
             eraser.eraseDeparted(ids);

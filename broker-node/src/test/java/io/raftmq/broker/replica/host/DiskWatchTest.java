@@ -31,6 +31,16 @@ class DiskWatchTest {
     }
 
     @Test
+    void entriesStayForAStandbyOnlyFarBelowTheTrimThreshold() {
+        DiskWatch disk = watch(-1);
+        assertThat(disk.hasSpaceToSpare()).isTrue();
+
+        diskUsed = 71 * GIB;
+        disk.look();
+        assertThat(disk.hasSpaceToSpare()).isFalse();
+    }
+
+    @Test
     void aDiskThatOthersFilledRefusesSendsUntilTheyMakeRoom() {
         DiskWatch disk = watch(-1);
         diskUsed = 91 * GIB;

@@ -1,6 +1,7 @@
 package io.raftmq.broker.replica.runtime;
 
 import io.raftmq.store.CommittedEntry;
+import io.raftmq.store.CopyLag;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupListener;
@@ -46,6 +47,7 @@ public final class FakeGroup implements RaftGroup {
 
     public Membership membership = new Membership(Set.of(SELF), Set.of());
     public boolean membershipSettled = true;
+    public final Map<PeerAddress, CopyLag> copyLags = new HashMap<>();
     public boolean leads = true;
     public GroupId id = new GroupId(1, 0);
     /** What who asks whether the replica has caught up is given. */
@@ -228,6 +230,11 @@ public final class FakeGroup implements RaftGroup {
     @Override
     public Optional<Long> lag(PeerAddress peer) {
         return Optional.of(0L);
+    }
+
+    @Override
+    public Optional<CopyLag> copyLag(PeerAddress learner) {
+        return Optional.ofNullable(copyLags.get(learner));
     }
 
     @Override
