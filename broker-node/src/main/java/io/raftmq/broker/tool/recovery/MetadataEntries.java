@@ -6,7 +6,9 @@ import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.LocalRetention;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.QueuedMove;
 import io.raftmq.meta.model.Replica;
+import io.raftmq.meta.model.Sites;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.proto.ClusterFormed;
@@ -23,6 +25,8 @@ import io.raftmq.meta.record.EntryCodec;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.GroupValues;
 import io.raftmq.meta.record.NodeValues;
+import io.raftmq.meta.record.QueuedMoveValues;
+import io.raftmq.meta.record.SiteValues;
 import io.raftmq.meta.record.TopicValues;
 import io.raftmq.meta.state.NumberJumps;
 import io.raftmq.store.GroupId;
@@ -154,10 +158,48 @@ final class MetadataEntries {
                         replicas(group.getTargetsList(), image)));
             }
         }
+        if (image.sites().hasStandby()) {
+            records.addAll(sites(plan, image));
+        }
         plan.getLostNodesList()
                 .forEach(node -> records.add(MetaRecord.newBuilder()
                         .setNodeRemoved(NodeRemoved.newBuilder().setId(node))
                         .build()));
+        return records;
+    }
+
+    /** Forgets a site without survivors, and the standby copies that are lost or are now in the active site. */
+    private static List<MetaRecord> sites(RecoveryPlan plan, MetadataImage image) {
+        boolean promoted = !plan.getPromotedSite().isEmpty();
+        boolean oneSite = promoted
+                || plan.getSurvivorsList().stream().noneMatch(survivor -> image.isStandby(survivor.getNodeId()));
+        List<MetaRecord> records = new ArrayList<>();
+        if (oneSite) {
+            records.add(SiteValues.changed(
+                    new Sites(promoted ? plan.getPromotedSite() : image.sites().active(), "", false)));
+        }
+        for (RecoveryGroup group : plan.getGroupsList()) {
+            image.partition(new GroupId(group.getTopicUid(), group.getPartition()))
+                    .ifPresent(partition -> {
+                        List<Replica> kept = oneSite || group.getGoesOffline()
+                                ? List.of()
+                                : partition.standbys().stream()
+                                        .filter(standby -> !plan.getLostNodesList()
+                                                        .contains(standby.node())
+                                                && !group.getSetAsideList().contains(standby.node()))
+                                        .toList();
+                        if (!kept.equals(partition.standbys())) {
+                            records.add(SiteValues.targeted(partition.id(), kept));
+                        }
+                    });
+        }
+        if (promoted) { // they were planned for the lost site, or for a switch
+            for (QueuedMove move : image.queuedMoves().values()) {
+                MetaRecord.Builder record = MetaRecord.newBuilder();
+                record.getMovesQueuedBuilder().addRemoved(QueuedMoveValues.of(move));
+                records.add(record.build());
+            }
+        }
         return records;
     }
 

@@ -131,10 +131,13 @@ final class Surveys {
     }
 
     private static void describe(MetadataImage image, RecoverySurvey.Builder survey) {
-        survey.setFeatureLevel(image.featureLevel());
+        survey.setFeatureLevel(image.featureLevel())
+                .setActiveSite(image.sites().active())
+                .setSwitching(image.sites().switching());
         for (Node node : image.nodes().values()) {
             survey.addNodes(RecoveryNode.newBuilder()
                     .setId(node.id())
+                    .setSite(node.site().isEmpty() ? image.sites().active() : node.site())
                     .setDirectory(node.directory().id().toString())
                     .setPeer(node.peer().toString())
                     .setClient(node.registered() ? node.client().toString() : "")
