@@ -101,9 +101,13 @@ final class MajorityWatch implements AutoCloseable {
                 silent.add(id);
             }
         }
+        // Clients have no use for a standby site, however many nodes it has.
+        List<Node> active = image.nodes().values().stream()
+                .filter(image.sites()::servesClients)
+                .toList();
         if (2 * silent.size() > voters.size()) {
             // The failure detector watches only the nodes that share a Raft group with this one.
-            image.nodes().values().stream()
+            active.stream()
                     .filter(other -> other.id() != nodeId && !voters.contains(other.id()))
                     .forEach(this::ping);
             silent.addAll(unanswered);
@@ -112,8 +116,8 @@ final class MajorityWatch implements AutoCloseable {
         } else {
             unanswered.clear();
         }
-        Set<Integer> all = new HashSet<>(image.nodes().keySet());
-        all.addAll(voters);
+        Set<Integer> all = new HashSet<>(voters);
+        active.forEach(each -> all.add(each.id()));
         majority.check(all, voters, silent, store.timeoutSlackMillis());
     }
 

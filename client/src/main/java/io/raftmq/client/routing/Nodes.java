@@ -4,8 +4,10 @@ import io.raftmq.client.FailureCode;
 import io.raftmq.client.net.Endpoint;
 import io.raftmq.client.net.RequestException;
 import io.raftmq.client.wire.proto.LeaderHint;
+import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.NodeInfo;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ public final class Nodes {
     private final AtomicInteger turn = new AtomicInteger();
     private volatile List<Endpoint> all;
     private volatile Set<Endpoint> alive = Set.of();
+    private volatile Set<Endpoint> standby = Set.of();
     /** Who served nothing when asked last: is down, or set up differently from this client. */
     private final Map<Endpoint, RequestException> notServing = new ConcurrentHashMap<>();
 
@@ -43,7 +46,18 @@ public final class Nodes {
     /** That node did not serve; ask another one. */
     public void skip(Endpoint failed) {
         if (any().equals(failed)) {
-            turn.incrementAndGet();
+            advance();
+        }
+    }
+
+    /** A standby site may be far away or dead, so it gets its turn only once all other nodes have failed. */
+    private void advance() {
+        turn.incrementAndGet();
+        if (standby.contains(any())
+                && all.stream().anyMatch(node -> !standby.contains(node) && !notServing.containsKey(node))) {
+            for (int i = 0; i < all.size() && standby.contains(any()); i++) {
+                turn.incrementAndGet();
+            }
         }
     }
 
@@ -95,20 +109,24 @@ public final class Nodes {
 
     /** The next question goes to another node than the last one, and not to this one if there are others. */
     void askAnother(Endpoint than) {
-        turn.incrementAndGet();
+        advance();
         skip(than);
     }
 
-    synchronized void learn(List<NodeInfo> nodes) {
+    synchronized void learn(MetadataResponse metadata) {
+        Set<Endpoint> onStandby = new HashSet<>();
         Set<Endpoint> endpoints = new LinkedHashSet<>();
-        for (NodeInfo node : nodes) {
+        for (NodeInfo node : metadata.getNodesList()) {
             Endpoint endpoint = new Endpoint(node.getHost(), node.getPort());
             byId.put(node.getId(), endpoint);
-            if (node.getAlive()) {
+            if (node.getStandby()) {
+                onStandby.add(endpoint);
+            } else if (node.getAlive()) {
                 endpoints.add(endpoint);
             }
         }
         alive = Set.copyOf(endpoints);
+        standby = Set.copyOf(onStandby);
         endpoints.addAll(bootstrap);
         List<Endpoint> next = new ArrayList<>(endpoints);
         if (!next.equals(all)) {
@@ -116,6 +134,10 @@ public final class Nodes {
             int at = next.indexOf(current);
             all = List.copyOf(next);
             turn.set(Math.max(0, at));
+        }
+        // Without a metadata leader, the active site may be lost.
+        if (standby.contains(any()) && metadata.getMetaLeader() > 0) {
+            askAnotherAlive(any());
         }
     }
 

@@ -306,7 +306,7 @@ public final class Routes {
     private boolean learn(MetadataResponse answer, List<String> asked) {
         autoCreatesTopics = answer.getAutoCreateTopics();
         boolean upToDate = true;
-        nodes.learn(answer.getNodesList());
+        nodes.learn(answer);
         for (TopicInfo info : answer.getTopicsList()) {
             if (info.getError() == 0 && info.getPartitionsCount() > 0) {
                 if (asked.contains(info.getName()) || topics.containsKey(info.getName())) {

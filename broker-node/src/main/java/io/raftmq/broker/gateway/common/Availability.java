@@ -7,9 +7,15 @@ import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.meta.model.Topic;
 
-/** Whether a partition can be expected to respond. It follows from the metadata, so gateways agree, and an election does not change it. */
+/** Which partitions and nodes clients can use. It follows from the metadata, so gateways agree, and an election does not change it. */
 public final class Availability {
     private Availability() {}
+
+    /** Whether clients are sent to another site than this node's. It still serves those that come. */
+    public static boolean isOnStandby(MetadataImage image, int nodeId) {
+        Node node = image.nodes().get(nodeId);
+        return node != null && !image.sites().servesClients(node);
+    }
 
     /** Whether it has had a leader, and most of its replicas are on live nodes. */
     public static boolean isAvailable(BrokerApi api, Topic topic, int number) {

@@ -61,15 +61,18 @@ public final class DueChecks {
         listeners.add(listener);
     }
 
-    /** The cluster's partitions that may have a check due: all of them, unless every node responds. */
+    /** The cluster's partitions that may have a check due: all of them, unless every node that may lead responds. */
     public CompletableFuture<Predicate<GroupId>> inCluster() {
         MetadataImage image = images.get();
         Predicate<GroupId> all = partition -> true;
-        if (image.featureLevel() < FeatureLevel.DUE_CHECKS
-                || !image.nodes().values().stream().allMatch(Node::alive)) {
+        List<Node> nodes = image.nodes().values().stream()
+                .filter(image.sites()::servesClients)
+                .toList();
+        if (image.featureLevel() < FeatureLevel.DUE_CHECKS || !nodes.stream().allMatch(Node::alive)) {
             return CompletableFuture.completedFuture(all);
         }
-        return Futures.all(image.nodes().keySet().stream()
+        return Futures.all(nodes.stream()
+                        .map(Node::id)
                         .map(id -> id == nodeId ? peers.callHere(REQUEST) : peers.call(id, REQUEST, TIMEOUT))
                         .toList())
                 .handle((reports, thrown) -> thrown == null ? partitions(reports)::contains : all);

@@ -9,8 +9,10 @@ import io.raftmq.client.wire.proto.GatewayGrpcStatus;
 import io.raftmq.client.wire.proto.GatewayRequest;
 import io.raftmq.client.wire.proto.GatewayResponse;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Node;
 import io.raftmq.meta.record.FeatureLevel;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +56,20 @@ public final class GrpcNodes implements AutoCloseable {
         String text = address.getHost() + ":" + address.getPort();
         return gateways.values().stream()
                 .anyMatch(each -> !each.getServing() && each.getAddress().equalsIgnoreCase(text));
+    }
+
+    /** Whether only standby nodes have that address. A node that has never responded is known only by its host. */
+    boolean isOnStandby(Address address) {
+        MetadataImage image = node.api().image();
+        List<Node> there = image.nodes().values().stream()
+                .filter(each -> {
+                    GatewayGrpcStatus heard = gateways.get(each.id());
+                    return heard == null
+                            ? each.client().host().equalsIgnoreCase(address.getHost())
+                            : heard.getAddress().equalsIgnoreCase(address.getHost() + ":" + address.getPort());
+                })
+                .toList();
+        return !there.isEmpty() && there.stream().noneMatch(image.sites()::servesClients);
     }
 
     private void poll(EventLoop loop) {

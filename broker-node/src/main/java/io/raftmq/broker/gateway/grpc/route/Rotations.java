@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.grpc.route;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -21,9 +22,31 @@ public final class Rotations {
     private final int addresses;
     private final List<Integer> up;
 
+    /** Those outside the standby site; all, if the client lists no others. */
+    private final List<Integer> active;
+
     Rotations(int addresses, IntPredicate isDown) {
+        this(addresses, isDown, index -> false);
+    }
+
+    Rotations(int addresses, IntPredicate isDown, IntPredicate isOnStandby) {
         this.addresses = addresses;
-        this.up = IntStream.range(0, addresses).filter(isDown.negate()).boxed().toList();
+        List<Integer> all = IntStream.range(0, addresses).boxed().toList();
+        List<Integer> preferred =
+                all.stream().filter(index -> !isOnStandby.test(index)).toList();
+        this.active = preferred.isEmpty() ? all : preferred;
+        List<Integer> responding =
+                active.stream().filter(index -> !isDown.test(index)).toList();
+        // A standby node that has lost its link finds the whole active site down.
+        this.up = responding.isEmpty() && active.size() < addresses ? active : responding;
+    }
+
+    /** The indexes of a rotation's addresses, the standby site's last. Rotation 0 must equal the client's own list. */
+    List<Integer> order(int rotation) {
+        return IntStream.range(0, addresses)
+                .mapToObj(index -> (rotation + index) % addresses)
+                .sorted(Comparator.comparing(index -> rotation > 0 && !active.contains(index)))
+                .toList();
     }
 
     /** A FIFO send makes all attempts on one queue. Avoiding rotation 0 keeps one frozen node from blocking the next route too. */
@@ -37,10 +60,10 @@ public final class Rotations {
         return queues;
     }
 
-    /** At least one queue for each address. They do not change when a node fails: the others take over. */
+    /** At least one queue for each active address. They do not change when a node fails: the others take over. */
     List<Integer> forReceives(int partitions, int seed) {
-        return IntStream.range(0, Math.max(addresses, Math.min(MAX_RECEIVES, partitions)))
-                .mapToObj(id -> Math.floorMod((long) seed + id, addresses))
+        return IntStream.range(0, Math.max(active.size(), Math.min(MAX_RECEIVES, partitions)))
+                .mapToObj(id -> active.get(Math.floorMod((long) seed + id, active.size())))
                 .toList();
     }
 

@@ -23,8 +23,6 @@ import io.raftmq.broker.gateway.grpc.session.RefusalReports;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.record.FeatureLevel;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -60,13 +58,15 @@ public final class RouteHandlers {
                             QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
                     List<Integer> queues = rotations.forSends();
                     for (int id = 0; id < queues.size(); id++) {
-                        route.addMessageQueues(queue(request.getTopic(), id, request.getEndpoints(), queues.get(id)));
+                        route.addMessageQueues(
+                                queue(request.getTopic(), id, request.getEndpoints(), rotations.order(queues.get(id))));
                     }
                     if (!queues.contains(0)) {
                         // Clients send their settings only to the endpoints of routes, and RoutedTopics needs them on
                         // this one.
-                        route.addMessageQueues(queue(request.getTopic(), queues.size(), request.getEndpoints(), 0)
-                                .setPermission(Permission.READ));
+                        route.addMessageQueues(
+                                queue(request.getTopic(), queues.size(), request.getEndpoints(), rotations.order(0))
+                                        .setPermission(Permission.READ));
                     }
                     route.addAllMessageQueues(
                             SpareEndpoints.queues(rpc.client(), request.getTopic(), request.getEndpoints()));
@@ -103,8 +103,11 @@ public final class RouteHandlers {
                             : rotations.forReceives(partitions, client.id().hashCode());
                     for (int id = 0; id < queues.size(); id++) {
                         response.addAssignments(Assignment.newBuilder()
-                                .setMessageQueue(
-                                        queue(request.getTopic(), id, request.getEndpoints(), queues.get(id))));
+                                .setMessageQueue(queue(
+                                        request.getTopic(),
+                                        id,
+                                        request.getEndpoints(),
+                                        rotations.order(queues.get(id)))));
                     }
                     return response.build();
                 });
@@ -121,12 +124,14 @@ public final class RouteHandlers {
                     "the request's endpoints must have 1 to " + Rotations.MAX_ADDRESSES
                             + " addresses, each a host and a port");
         }
-        return new Rotations(count, index -> nodes.isDown(endpoints.getAddresses(index)));
+        return new Rotations(
+                count,
+                index -> nodes.isDown(endpoints.getAddresses(index)),
+                index -> nodes.isOnStandby(endpoints.getAddresses(index)));
     }
 
-    private static MessageQueue.Builder queue(Resource topic, int id, Endpoints endpoints, int rotation) {
-        List<Address> addresses = new ArrayList<>(endpoints.getAddressesList());
-        Collections.rotate(addresses, -rotation);
+    private static MessageQueue.Builder queue(Resource topic, int id, Endpoints endpoints, List<Integer> order) {
+        List<Address> addresses = order.stream().map(endpoints::getAddresses).toList();
         return MessageQueue.newBuilder()
                 .setTopic(Names.echo(topic))
                 .setId(id)

@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.cluster;
 
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.config.Listener;
+import io.raftmq.broker.gateway.common.Availability;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
@@ -14,6 +15,7 @@ import io.raftmq.client.wire.proto.GatewayRequest;
 import io.raftmq.client.wire.proto.GatewayResponse;
 import io.raftmq.client.wire.proto.GatewayStatus;
 import io.raftmq.client.wire.proto.GatewayStatusRequest;
+import io.raftmq.meta.model.Node;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -132,6 +134,17 @@ public final class GatewayNodes implements AutoCloseable {
         return List.copyOf(gateways.values());
     }
 
+    /** As {@link #all()}, without the standby site. */
+    public List<Gateway> active() {
+        return gateways.values().stream()
+                .filter(gateway -> !isOnStandby(gateway.nodeId()))
+                .toList();
+    }
+
+    public boolean isOnStandby(int nodeId) {
+        return Availability.isOnStandby(node.api().image(), nodeId);
+    }
+
     /** This node as the clients of one of its listeners reach it. */
     public Gateway self(Listener listener) {
         return self().through(listener).orElseThrow();
@@ -193,10 +206,8 @@ public final class GatewayNodes implements AutoCloseable {
     }
 
     private Set<Integer> namedInRoutes() {
-        Set<Integer> serving = gateways.values().stream()
-                .filter(Gateway::serving)
-                .map(Gateway::nodeId)
-                .collect(Collectors.toUnmodifiableSet());
+        Set<Integer> serving =
+                active().stream().filter(Gateway::serving).map(Gateway::nodeId).collect(Collectors.toUnmodifiableSet());
         return serving.isEmpty() ? Set.of(node.config().nodeId()) : serving;
     }
 
@@ -331,7 +342,13 @@ public final class GatewayNodes implements AutoCloseable {
     }
 
     private void noteProgress() {
-        heardFromAll = heardFromAll || polled.values().stream().allMatch(state -> state.tried);
+        heardFromAll = heardFromAll
+                || polled.entrySet().stream().allMatch(each -> each.getValue().tried || isDeadStandby(each.getKey()));
+    }
+
+    private boolean isDeadStandby(int id) {
+        return isOnStandby(id)
+                && node.api().image().node(id).filter(Node::alive).isEmpty();
     }
 
     @Override

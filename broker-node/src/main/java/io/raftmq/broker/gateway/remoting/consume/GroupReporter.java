@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Registers groups with the metadata and reports their members, for tools and metrics. Every node knows all members, so only the
- * serving gateway with the lowest id reports them. Consumers never wait for this, so a metadata failover does not affect them.
+ * active site's serving gateway with the lowest id reports them. Consumers never wait for this, so a metadata failover does not affect them.
  * Thread-safe; its state belongs to one event loop.
  */
 final class GroupReporter {
@@ -120,7 +120,7 @@ final class GroupReporter {
     private void tick() {
         // When a node has gone, the metadata leader or the reporter may be a new one.
         List<GatewayNodes.Gateway> before = gateways;
-        gateways = context.nodes().all();
+        gateways = context.nodes().active();
         if (isReporter() && (!gateways.equals(before) || System.nanoTime() - renewedNanos >= renewEveryNanos)) {
             renewedNanos = System.nanoTime();
             Set<String> groups = context.clients().consumerGroups();
@@ -137,7 +137,8 @@ final class GroupReporter {
         GatewayNodes nodes = context.nodes();
         int self = nodes.self().nodeId();
         return nodes.hasHeardFromAll()
-                && nodes.all().stream().noneMatch(gateway -> gateway.serving() && gateway.nodeId() < self);
+                && !nodes.isOnStandby(self)
+                && nodes.active().stream().noneMatch(gateway -> gateway.serving() && gateway.nodeId() < self);
     }
 
     private void sendDue() {

@@ -38,11 +38,11 @@ final class NodeLosses {
 
     /** Whether most gateways seem down, so that this node may be the one that is cut off. */
     boolean isInMinority() {
-        return 2 * findDown().size() > nodes.all().size();
+        return 2 * findDown().size() > nodes.active().size();
     }
 
     private Set<Integer> findDown() {
-        return nodes.all().stream()
+        return nodes.active().stream()
                 .filter(gateway -> !gateway.serving())
                 .map(GatewayNodes.Gateway::nodeId)
                 .collect(Collectors.toSet());

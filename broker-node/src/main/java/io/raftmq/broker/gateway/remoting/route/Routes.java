@@ -76,7 +76,7 @@ public final class Routes {
         Map<Integer, String> addresses = new TreeMap<>();
         addresses.put(MASTER, preferred.get(0).brokerAddress());
         all.forEach(gateway ->
-                addresses.put(gateway.nodeId(), (gateway.serving() ? gateway : preferred.get(0)).brokerAddress()));
+                addresses.put(gateway.nodeId(), (isAdvertised(gateway) ? gateway : preferred.get(0)).brokerAddress()));
         ObjectNode main = broker(BROKER, addresses);
         return settings.secondBroker()
                 ? List.of(
@@ -109,7 +109,7 @@ public final class Routes {
 
     private List<Gateway> serving(Listener listener) {
         List<Gateway> serving =
-                nodes.all(listener).stream().filter(Gateway::serving).toList();
+                nodes.all(listener).stream().filter(this::isAdvertised).toList();
         return serving.isEmpty() ? List.of(nodes.self(listener)) : serving;
     }
 
@@ -126,13 +126,21 @@ public final class Routes {
     private List<Gateway> preferred(List<Gateway> all, ClientConnection client) {
         Gateway self = nodes.self(client.listener());
         List<Gateway> order = new ArrayList<>(all);
-        order.removeIf(gateway -> !gateway.serving() || gateway.nodeId() == self.nodeId());
+        order.removeIf(gateway -> !isAdvertised(gateway) || gateway.nodeId() == self.nodeId());
         // Ports are often all even or all odd.
         Collections.rotate(order, client.address().hashCode() * 0x9E3779B1 >>> 16);
-        if (self.serving() || order.isEmpty()) {
+        if (order.isEmpty() && nodes.isOnStandby(self.nodeId())) {
+            // The link between the sites may be down, and the client may still reach the active one.
+            all.stream().filter(gateway -> !nodes.isOnStandby(gateway.nodeId())).forEach(order::add);
+        }
+        if (isAdvertised(self) || order.isEmpty()) {
             order.add(self);
         }
         return order;
+    }
+
+    private boolean isAdvertised(Gateway gateway) {
+        return gateway.serving() && !nodes.isOnStandby(gateway.nodeId());
     }
 
     /** Only the default listener has one. */
