@@ -159,7 +159,7 @@
                     <exclude>%regex[io.raftmq.client.wire.text.(ConfigFile|FileValue).*]</exclude>
                     <exclude>**/*.proto</exclude>
                     <!-- Only nodes exchange these messages. -->
-                    <exclude>%regex[io.raftmq.client.wire.proto.(Raftmq)?Recover.*]</exclude>
+                    <exclude>%regex[io.raftmq.client.wire.proto.(Raftmq)?(Recover|Promot).*]</exclude>
                     <exclude>%regex[io.raftmq.client.wire.proto.(RaftmqDisk|DiskLevel|DiskStatus|TierMarker|TrimTarget|ReplicaName|RaftmqForward|ForwardRequest).*]</exclude>
                     <exclude>%regex[io.raftmq.client.wire.proto.(RaftmqArchiveCleanup|ArchivePurged|RaftmqTakeover|Adopt|RaftmqGateway|Gateway|Traffic(Re|Figures|Window)).*]</exclude>
                   </excludes>

@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.access.Access;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.cluster.ClusterEntry;
@@ -12,14 +13,23 @@ import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.GrpcGateway;
 import io.raftmq.broker.gateway.remoting.RemotingGateway;
 import io.raftmq.broker.replica.disk.StartReserve;
+import io.raftmq.broker.request.audit.AuditLog;
+import io.raftmq.broker.tool.promotion.LocalNode;
+import io.raftmq.broker.tool.promotion.NodePause;
+import io.raftmq.broker.tool.promotion.PromotionService;
 import io.raftmq.broker.tool.recovery.FenceWatch;
+import io.raftmq.broker.tool.recovery.LocalSurvivor;
 import io.raftmq.broker.tool.recovery.RecoveryFiles;
+import io.raftmq.broker.tool.recovery.Survivor;
+import io.raftmq.broker.tool.recovery.SurvivorHandler;
 import io.raftmq.broker.web.http.Router;
+import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.meta.record.UnreadableRecordException;
 import io.raftmq.store.FaultHandler;
 import io.raftmq.store.commitlog.api.LogFullException;
 import io.raftmq.store.commitlog.api.UnsupportedFormatException;
+import io.raftmq.store.raft.StoppedStore;
 import io.raftmq.store.state.StateException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,10 +54,16 @@ public final class BrokerNode implements AutoCloseable {
     private final LiveSettings settings;
     private final FaultHandler faults;
     private final Consumer<String> stopNode;
+    /** What stays open while the node is paused for the promotion of its site. */
     private final ClosingOrder closing = new ClosingOrder();
-    private @Nullable NodeView view;
-    private @Nullable HttpPort http;
-    private @Nullable GatewayServices services;
+    /** All other parts. */
+    private volatile ClosingOrder parts = new ClosingOrder();
+
+    private volatile @Nullable Lifecycle lifecycle;
+    private volatile @Nullable NodeView view;
+    private volatile @Nullable HttpPort http;
+    private volatile @Nullable GatewayServices services;
+    private volatile Runnable beforeRecoveryWrite = () -> {};
 
     /**
      * Creates a node without starting it.
@@ -63,7 +80,7 @@ public final class BrokerNode implements AutoCloseable {
 
     /**
      * Starts the node. Returns when it has joined a cluster and serves requests; a new cluster needs all its initial
-     * nodes for that. Call {@link #close} whether or not this succeeds.
+     * nodes for that, and an interrupted promotion must be finished first. Call {@link #close} whether or not this succeeds.
      *
      * @throws StartException if the node cannot start
      */
@@ -71,9 +88,10 @@ public final class BrokerNode implements AutoCloseable {
         try {
             DataDirectory directory =
                     closing.add(DataDirectory.open(config.dataDir(), config.nodeId(), UUID.randomUUID()));
-            new RecoveryFiles(config.dataDir()).checkStartable();
-            new StartReserve(config.dataDir(), config.storage().segmentBytes()).releaseIfNeeded();
-            startIn(directory);
+            Lifecycle started = new Lifecycle(directory);
+            lifecycle = started;
+            started.pause.awaitInterruptedPromotion();
+            started.resume();
         } catch (IdentityException e) {
             throw new StartException(StartException.DATA_DIRECTORY, String.valueOf(e.getMessage()), e);
         } catch (NotTakenException e) {
@@ -145,51 +163,136 @@ public final class BrokerNode implements AutoCloseable {
      */
     @Override
     public void close() {
+        endPromotion();
+        parts.close();
         closing.close();
     }
 
     /** Stops without transferring leadership. */
     void abort() {
-        closing.abort();
+        endPromotion();
+        parts.abort();
+        closing.close();
     }
 
-    private void startIn(DataDirectory directory)
-            throws IdentityException, NotTakenException, IOException, InterruptedException {
-        NodeAssembly assembly = new NodeAssembly(config, settings, directory, closing);
-        NodeAssembly.Network network = assembly.openNetwork();
-        int port = network.server().port();
-        RegisterNodeRequest registration =
-                Startup.registration(config, directory.identity(), port, network.listeners());
-        ClusterEntry entry = new ClusterEntry(config, directory, network.links(), registration);
-        if (config.httpPort() >= 0) {
-            http = closing.add(new HttpPort(config, network.access(), entry::waitsFor));
+    /** Tests fail a promotion there. */
+    void beforeRecoveryWrite(Runnable hook) {
+        beforeRecoveryWrite = hook;
+    }
+
+    private void endPromotion() {
+        Lifecycle started = lifecycle;
+        if (started != null) {
+            started.promotion.close();
+            started.pause.close();
         }
-        entry.enter();
-        String clusterId = directory.identity().clusterId();
-        network.links().joined(clusterId);
-        NodeAssembly.Storage storage = assembly.openStorage(network, faults);
-        new FenceWatch(config, clusterId, storage.meta(), network.links(), stopNode).start(storage.timer());
-        NodeAssembly.Hosting hosting = assembly.hostPartitions(network, storage, registration, stopNode);
-        view = hosting.view();
-        if (http != null) {
-            http.show(view);
-            closing.add(http); // a second time: it must close before the parts that it shows
+    }
+
+    /** Opens the node's parts, either to serve or for a promotion. */
+    private final class Lifecycle implements NodePause.Lifecycle {
+        private final DataDirectory directory;
+        private final Access access;
+        private final AuditLog audit;
+        private final NodePause pause;
+        private final PromotionService promotion;
+        private volatile Supplier<String> waitsFor = () -> "starting";
+        private volatile boolean paused;
+
+        Lifecycle(DataDirectory directory) throws IOException {
+            this.directory = directory;
+            access = Access.of(config.access());
+            audit = closing.add(new AuditLog(config.nodeId(), config.dataDir().resolve("audit"), access::image));
+            pause = new NodePause(config, this, faults);
+            promotion = new PromotionService(new LocalNode(config, directory, access, audit), pause);
         }
-        services = assembly.serve(network, storage, hosting);
-        if (http != null) {
-            http.serve(view, services);
+
+        @Override
+        public Survivor pause(SurvivorHandler handler) throws IdentityException, IOException {
+            paused = true;
+            waitsFor = pause::reason;
+            access.pause(access.image());
+            if (http != null) {
+                http.hide();
+            }
+            closeParts();
+            // The ports come first: opening the store can take long.
+            NodeAssembly.Network network = openPorts(new NodeAssembly(config, settings, directory, parts));
+            LocalSurvivor survivor = StoppedNode.openSurvivor(
+                    config, directory, parts, StoppedStore::openQuickly, faults, () -> beforeRecoveryWrite.run());
+            survivor.image().ifPresent(access::pause);
+            network.addresses().update(access.image());
+            network.dispatcher().serve(network.unready().wrapping(ApiKey.RECOVER, refusal -> handler));
+            return survivor;
         }
-        LOG.info(
-                "node {}: serves clients at {}:{}",
-                config.nodeId(),
-                config.advertisedHost(),
-                registration.getNode().getPort());
-        network.listeners()
-                .forEach(listener -> LOG.info(
-                        "node {}: listener {} is advertised as {}:{}",
-                        config.nodeId(),
-                        listener.getName(),
-                        listener.getHost(),
-                        listener.getPort()));
+
+        @Override
+        public void resume() throws IdentityException, NotTakenException, IOException, InterruptedException {
+            if (paused) {
+                closeParts();
+                paused = false;
+            }
+            new RecoveryFiles(config.dataDir()).checkStartable();
+            new StartReserve(config.dataDir(), config.storage().segmentBytes()).releaseIfNeeded();
+            serve(new NodeAssembly(config, settings, directory, parts));
+            pause.running();
+        }
+
+        private void closeParts() {
+            parts.abort();
+            parts = new ClosingOrder();
+            settings.forgetListeners();
+        }
+
+        private NodeAssembly.Network openPorts(NodeAssembly assembly) throws IOException {
+            NodeAssembly.Network network = assembly.openNetwork(access, promotion::addTo);
+            network.addresses().update(access.image());
+            if (http == null && config.httpPort() >= 0) {
+                http = closing.add(new HttpPort(config, access, () -> waitsFor.get()));
+            }
+            return network;
+        }
+
+        private void closeUnlessPaused(HttpPort port) {
+            if (!paused) {
+                port.close();
+            }
+        }
+
+        private void serve(NodeAssembly assembly)
+                throws IdentityException, NotTakenException, IOException, InterruptedException {
+            NodeAssembly.Network network = openPorts(assembly);
+            int port = network.server().port();
+            RegisterNodeRequest registration =
+                    Startup.registration(config, directory.identity(), port, network.listeners());
+            ClusterEntry entry = new ClusterEntry(config, directory, network.links(), registration);
+            waitsFor = entry::waitsFor;
+            entry.enter();
+            String clusterId = directory.identity().clusterId();
+            network.links().joined(clusterId);
+            NodeAssembly.Storage storage = assembly.openStorage(network, faults);
+            new FenceWatch(config, clusterId, storage.meta(), network.links(), stopNode).start(storage.timer());
+            NodeAssembly.Hosting hosting = assembly.hostPartitions(network, storage, registration, stopNode);
+            view = hosting.view();
+            if (http != null) {
+                http.show(view);
+                parts.add(http, this::closeUnlessPaused); // a second time: it must close before the parts that it shows
+            }
+            services = assembly.serve(network, storage, hosting, audit, promotion::addTo);
+            if (http != null) {
+                http.serve(view, services);
+            }
+            LOG.info(
+                    "node {}: serves clients at {}:{}",
+                    config.nodeId(),
+                    config.advertisedHost(),
+                    registration.getNode().getPort());
+            network.listeners()
+                    .forEach(listener -> LOG.info(
+                            "node {}: listener {} is advertised as {}:{}",
+                            config.nodeId(),
+                            listener.getName(),
+                            listener.getHost(),
+                            listener.getPort()));
+        }
     }
 }

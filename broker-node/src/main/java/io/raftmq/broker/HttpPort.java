@@ -6,11 +6,13 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.web.MonitoringRoutes;
 import io.raftmq.broker.web.console.Console;
+import io.raftmq.broker.web.http.Route;
 import io.raftmq.broker.web.http.Router;
 import io.raftmq.broker.web.http.WebServer;
 import io.raftmq.broker.web.inprocess.InProcessClients;
 import io.raftmq.broker.web.rest.RestApi;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ final class HttpPort implements AutoCloseable {
     private final Router router = new Router();
     private final MonitoringRoutes monitoring;
     private final WebServer server;
+    private final List<Route> whileStarting;
     private volatile @Nullable InProcessClients clients;
 
     /** @param waitsFor why the node is not ready while it has nothing to show */
@@ -28,6 +31,7 @@ final class HttpPort implements AutoCloseable {
         router.setComplete(false);
         monitoring = new MonitoringRoutes(router, waitsFor);
         server = new WebServer(config, access, router);
+        whileStarting = router.routes();
     }
 
     void show(NodeView view) {
@@ -65,6 +69,13 @@ final class HttpPort implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+        hide();
+    }
+
+    /** Undoes {@link #show} and {@link #serve}. The port stays open for health checks. */
+    void hide() {
+        router.resetTo(whileStarting);
+        server.serve(null);
         InProcessClients started = clients;
         if (started != null) {
             started.close();

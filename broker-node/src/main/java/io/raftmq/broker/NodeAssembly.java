@@ -94,6 +94,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,7 +135,8 @@ final class NodeAssembly {
         this.closing = closing;
     }
 
-    Network openNetwork() throws IOException {
+    /** @param always adds the APIs that are served even while the node is not ready */
+    Network openNetwork(Access access, UnaryOperator<ApiTable> always) throws IOException {
         NodeAddresses addresses = closing.add(new NodeAddresses(config));
         EventLoops loops = closing.add(new EventLoops("loop", config.loops()));
         LoggerFactory.getLogger(NodeAssembly.class)
@@ -142,12 +144,11 @@ final class NodeAssembly {
                         "node {}: {}",
                         config.nodeId(),
                         NodeSizing.of(config).describe(loops.all().size()));
-        Access access = Access.of(config.access());
         NodeLogin login = new NodeLogin(access.key(), access.mode() == Access.Mode.REQUIRE);
         PortTls tls = closing.add(PortTls.of(config.clientTls()));
         ClosingOrder namedTls = closing.add(new ClosingOrder());
         PeerLinks links = closing.add(new PeerLinks(config.nodeId(), tls, loops, login));
-        ApiTable unready = Handlers.whileStarting(config, directory::identity, access);
+        ApiTable unready = always.apply(Handlers.whileStarting(config, directory::identity, access));
         Dispatcher dispatcher = new Dispatcher(unready, addresses::contains, access);
         WireServer server = closing.add(new WireServer(
                 config.listenHost(),
@@ -369,7 +370,9 @@ final class NodeAssembly {
     }
 
     /** Starts the replicas and the background checks, and serves requests from then on. */
-    GatewayServices serve(Network network, Storage storage, Hosting hosting) throws IOException {
+    GatewayServices serve(
+            Network network, Storage storage, Hosting hosting, AuditLog audit, UnaryOperator<ApiTable> always)
+            throws IOException {
         RaftStore store = storage.store();
         Access access = network.access();
         Dispatcher dispatcher = network.dispatcher();
@@ -419,8 +422,6 @@ final class NodeAssembly {
             clients.add(front::clients);
             limits.add(usage -> front.running().ifPresent(gateway -> gateway.measure(usage)));
         }
-        AuditLog audit =
-                closing.add(new AuditLog(config.nodeId(), config.dataDir().resolve("audit"), api::image));
         dispatcher.audit(audit);
         ApiTable handlers = Handlers.serving(
                 hosting.services(),
@@ -432,7 +433,7 @@ final class NodeAssembly {
                         storage.self(),
                         hosting.view().disk(),
                         hosting.view().host())),
-                new ApiTable()
+                always.apply(new ApiTable())
                         .put(ApiKey.FORWARD, new ForwardHandler(dispatcher, access))
                         .put(ApiKey.LIST_AUDIT, new ListAuditHandler(hosting.services(), audit))
                         .put(ApiKey.GATEWAY, peers::handle)

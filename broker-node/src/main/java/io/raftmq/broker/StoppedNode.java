@@ -1,5 +1,6 @@
 package io.raftmq.broker;
 
+import io.raftmq.broker.access.Access;
 import io.raftmq.broker.cluster.identity.DataDirectory;
 import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.cluster.identity.IdentityException;
@@ -16,20 +17,19 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.store.FaultHandler;
 import io.raftmq.store.PeerAddress;
+import io.raftmq.store.raft.RaftStoreOptions;
 import io.raftmq.store.raft.StoppedStore;
 import io.raftmq.store.transport.net.PeerLocations;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
 /** A stopped node's data directory, store and client port, opened for a recovery. It starts no Raft group and serves no client. */
 final class StoppedNode implements Coordinator.Network, AutoCloseable {
-    private static final int CONNECT_TIMEOUT_MS = 2_000;
 
     private final BrokerConfig config;
     private final ClosingOrder closing = new ClosingOrder();
@@ -46,20 +46,32 @@ final class StoppedNode implements Coordinator.Network, AutoCloseable {
         boolean opened = false;
         try {
             DataDirectory directory = openMember();
-            Identity identity = directory.identity();
-            PeerAddress self = new PeerAddress(config.advertisedHost(), config.raftPort(), identity.incarnation());
-            StoppedStore store = closing.add(StoppedStore.open(
-                    Startup.storeOptions(
-                            config, directory.openStore(), identity, self, new PeerLocations(UnaryOperator.identity())),
-                    faults));
-            survivor = new LocalSurvivor(config, directory, files, store, beforeWrite);
-            network = new NodeAssembly(config, new LiveSettings(config), directory, closing).openNetwork();
+            survivor = openSurvivor(config, directory, closing, StoppedStore::open, faults, beforeWrite);
+            network = new NodeAssembly(config, new LiveSettings(config), directory, closing)
+                    .openNetwork(Access.of(config.access()), UnaryOperator.identity());
             opened = true;
         } finally {
             if (!opened) {
                 closing.close();
             }
         }
+    }
+
+    static LocalSurvivor openSurvivor(
+            BrokerConfig config,
+            DataDirectory directory,
+            ClosingOrder closing,
+            BiFunction<RaftStoreOptions, FaultHandler, StoppedStore> opener,
+            FaultHandler faults,
+            Runnable beforeWrite)
+            throws IdentityException, IOException {
+        Identity identity = directory.identity();
+        PeerAddress self = new PeerAddress(config.advertisedHost(), config.raftPort(), identity.incarnation());
+        StoppedStore store = closing.add(opener.apply(
+                Startup.storeOptions(
+                        config, directory.openStore(), identity, self, new PeerLocations(UnaryOperator.identity())),
+                faults));
+        return new LocalSurvivor(config, directory, new RecoveryFiles(config.dataDir()), store, beforeWrite);
     }
 
     private DataDirectory openMember() throws IdentityException {
@@ -95,18 +107,12 @@ final class StoppedNode implements Coordinator.Network, AutoCloseable {
 
     @Override
     public Survivor survivorAt(Endpoint client) {
-        return new RemoteSurvivor(network.links(), client);
+        return new RemoteSurvivor(network.links(), client, 0);
     }
 
-    /** A connection suffices: a frozen process does not respond, but it has not lost its data. */
     @Override
     public boolean answers(Endpoint address) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_TIMEOUT_MS);
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
+        return RemoteSurvivor.acceptsConnections(address);
     }
 
     @Override

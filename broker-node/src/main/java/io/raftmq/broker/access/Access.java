@@ -42,6 +42,7 @@ public final class Access {
             name -> name.equals(ClusterKey.USER) || image().users().get(name) != null);
     private final LoginPolicy logins = new LoginPolicy(this);
     private volatile @Nullable MetadataService meta;
+    private volatile @Nullable MetadataImage paused;
 
     public Access(Mode mode, @Nullable ClusterKey key) {
         this.mode = mode;
@@ -62,6 +63,12 @@ public final class Access {
     /** From now on there are users. */
     public void serve(MetadataService service) {
         meta = service;
+    }
+
+    /** Until the next {@link #serve}, the node has no metadata replica and checks users against this image. */
+    public void pause(MetadataImage image) {
+        paused = image;
+        meta = null;
     }
 
     public Mode mode() {
@@ -94,12 +101,12 @@ public final class Access {
     /** The newest image this node has; an empty one while it starts. */
     public MetadataImage image() {
         MetadataService now = meta;
-        return now == null ? MetadataImage.EMPTY : now.image();
+        return now == null ? Objects.requireNonNullElse(paused, MetadataImage.EMPTY) : now.image();
     }
 
     /** Whether this node can tell yet who that is. */
     public boolean canTell(String user) {
-        return meta != null || user.equals(ClusterKey.USER);
+        return meta != null || paused != null || user.equals(ClusterKey.USER);
     }
 
     /**
@@ -108,6 +115,9 @@ public final class Access {
      */
     public CompletableFuture<MetadataImage> newest() {
         MetadataService now = meta;
+        if (now == null && paused != null) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the node is paused"));
+        }
         return now == null
                 ? CompletableFuture.completedFuture(MetadataImage.EMPTY)
                 : now.upToDate().orTimeout(CATCH_UP.toMillis(), TimeUnit.MILLISECONDS);

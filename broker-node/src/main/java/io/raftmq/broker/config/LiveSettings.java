@@ -16,6 +16,7 @@ public final class LiveSettings {
     private final ScaledDefaults machine;
     private final boolean allowsOverrides;
     private final List<Consumer<SettingsInForce>> listeners = new ArrayList<>();
+    private final List<Consumer<SettingsInForce>> ofProcess = new ArrayList<>();
     private List<ConfigOverride> overrides = List.of();
     private long index;
     private volatile boolean controlsLogging;
@@ -49,9 +50,16 @@ public final class LiveSettings {
     }
 
     /** Only a node that owns its process may change log levels. */
-    public void onLogLevels(Consumer<Map<String, String>> listener) {
+    public synchronized void onLogLevels(Consumer<Map<String, String>> listener) {
         controlsLogging = true;
-        onChange(settings -> listener.accept(settings.logLevels()));
+        Consumer<SettingsInForce> levels = settings -> listener.accept(settings.logLevels());
+        ofProcess.add(levels);
+        onChange(levels);
+    }
+
+    /** Drops the listeners of {@link #onChange}, when the node closes its parts to start again. */
+    public synchronized void forgetListeners() {
+        listeners.retainAll(ofProcess);
     }
 
     /** Applies the overrides of the metadata at that index, unless newer ones were applied. */

@@ -57,9 +57,10 @@ public final class MonitoringRoutes implements AutoCloseable {
         node = shown;
     }
 
-    /** May be called again. */
+    /** Ends {@link #show}. May be called again. */
     @Override
     public void close() {
+        node = null;
         NodeMetrics measured = metrics;
         if (measured != null) {
             measured.close();

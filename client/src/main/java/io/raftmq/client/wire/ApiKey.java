@@ -137,6 +137,10 @@ import io.raftmq.client.wire.proto.PreferLeaderRequest;
 import io.raftmq.client.wire.proto.PreferLeaderResponse;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
+import io.raftmq.client.wire.proto.PromoteSiteRequest;
+import io.raftmq.client.wire.proto.PromoteSiteResponse;
+import io.raftmq.client.wire.proto.PromotionStepRequest;
+import io.raftmq.client.wire.proto.PromotionStepResponse;
 import io.raftmq.client.wire.proto.RebalanceRequest;
 import io.raftmq.client.wire.proto.RebalanceResponse;
 import io.raftmq.client.wire.proto.ReceiveRequest;
@@ -383,6 +387,9 @@ public final class ApiKey<Q extends Message, A extends Message> {
 
     public static final ApiKey<GatewayRequest, GatewayResponse> GATEWAY = api(105, NODE, INTERNAL, ONCE);
     public static final ApiKey<RecoverRequest, RecoverResponse> RECOVER = api(106, NODE, INTERNAL, ONCE);
+    public static final ApiKey<PromoteSiteRequest, PromoteSiteResponse> PROMOTE_SITE = api(234, NODE, AUDITED, ONCE);
+    public static final ApiKey<PromotionStepRequest, PromotionStepResponse> PROMOTION_STEP =
+            api(235, NODE, INTERNAL, REPEATABLE);
     public static final ApiKey<RestoreReplicaRequest, RestoreReplicaResponse> RESTORE_REPLICA =
             api(108, NODE, DATA, ONCE);
     public static final ApiKey<TierMarker, TierMarker> MARK_TIER = api(210, METADATA_LEADER, INTERNAL, REPEATABLE);

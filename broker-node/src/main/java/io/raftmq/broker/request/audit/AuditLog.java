@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,10 +69,11 @@ public final class AuditLog implements AutoCloseable {
     /** Returns the call to hand to its handler: one that is recorded when it succeeds, if it asks for a change. */
     public Call watch(ApiKey<?, ?> api, Call call) {
         Message header = AuditedApis.change(api, call, image.get());
-        if (header == null) {
-            return call;
-        }
-        Caller caller = call.caller();
+        return header == null ? call : new AuditedCall(call, recorder(api, call.caller(), header));
+    }
+
+    /** Returns what records the change when it has taken effect, or may have: its argument is whether the outcome is unknown. */
+    public Consumer<Boolean> recorder(ApiKey<?, ?> api, Caller caller, Message header) {
         Principal user = caller.session().principal();
         AuditRecord.Builder change = AuditRecord.newBuilder()
                 .setUser(user == null ? "" : user.name())
@@ -79,10 +81,8 @@ public final class AuditLog implements AutoCloseable {
                 .setClientId(shorten(caller.clientId()))
                 .setAction(api.name())
                 .setTarget(shorten(AuditedApis.target(header, image.get())));
-        return new AuditedCall(
-                call,
-                unknown -> add(
-                        change.setDetails(shorten(AuditedApis.details(header))).setOutcomeUnknown(unknown)));
+        return unknown ->
+                add(change.setDetails(shorten(AuditedApis.details(header))).setOutcomeUnknown(unknown));
     }
 
     private static String shorten(String text) {

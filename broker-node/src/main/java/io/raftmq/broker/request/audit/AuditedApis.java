@@ -15,6 +15,7 @@ import io.raftmq.client.wire.proto.AlterUserRequest;
 import io.raftmq.client.wire.proto.CopyProgressRequest;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.EndTransactionRequest;
+import io.raftmq.client.wire.proto.PromoteSiteRequest;
 import io.raftmq.client.wire.proto.RebalanceRequest;
 import io.raftmq.client.wire.proto.RestoreMetadataRequest;
 import io.raftmq.client.wire.proto.ScrubRequest;
@@ -34,7 +35,8 @@ final class AuditedApis {
             return null;
         }
         Message header = call.header(api.request());
-        boolean routine = (header instanceof ScrubRequest scrub && !scrub.getStart())
+        boolean routine = header instanceof PromoteSiteRequest // recorded once it has an outcome
+                || (header instanceof ScrubRequest scrub && !scrub.getStart())
                 || (header instanceof RestoreMetadataRequest restore
                         && restore.getName().isEmpty()
                         && !restore.hasCluster())

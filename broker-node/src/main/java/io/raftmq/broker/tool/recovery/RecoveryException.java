@@ -15,7 +15,13 @@ public final class RecoveryException extends RuntimeException {
         this.unreachable = unreachable;
     }
 
-    static RecoveryException unreachable(String message) {
+    /** Restores the thread's interrupt status. */
+    public static RecoveryException interrupted() {
+        Thread.currentThread().interrupt();
+        return unreachable("the coordinating node is stopping");
+    }
+
+    public static RecoveryException unreachable(String message) {
         return new RecoveryException(message, true);
     }
 

@@ -40,7 +40,7 @@ public final class RecoveryFiles {
         if (isFenced()) {
             throw new NotTakenException(fencedMessage());
         }
-        if (Files.exists(prepared) || isStarted()) {
+        if (isPending()) {
             throw new IdentityException(
                     "the recovery of " + directory + " was interrupted: repeat raftmq recover --confirm"
                             + " with all surviving nodes stopped; see docs/operations/lost-majority.md");
@@ -69,11 +69,15 @@ public final class RecoveryFiles {
         write(fenced, ("replaced by cluster " + byCluster + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    Optional<RecoveryPlan> pending() {
+    public Optional<RecoveryPlan> pending() {
         return Stream.of(started, prepared).filter(Files::exists).findFirst().map(RecoveryFiles::read);
     }
 
-    boolean isStarted() {
+    public boolean isPending() {
+        return Files.exists(prepared) || isStarted();
+    }
+
+    public boolean isStarted() {
         return Files.exists(started);
     }
 

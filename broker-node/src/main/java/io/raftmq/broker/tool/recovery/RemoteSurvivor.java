@@ -12,10 +12,14 @@ import io.raftmq.client.wire.proto.RecoveryGap;
 import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.client.wire.proto.RecoveryStatus;
 import io.raftmq.meta.model.Endpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 
 /** A survivor that waits in another process, behind a {@link SurvivorHandler}. */
 public final class RemoteSurvivor implements Survivor {
@@ -23,11 +27,15 @@ public final class RemoteSurvivor implements Survivor {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+    private static final int CONNECT_TIMEOUT_MS = 2_000;
 
     private final PeerLinks links;
     private final Endpoint address;
+    private final long attempt;
 
-    public RemoteSurvivor(PeerLinks links, Endpoint address) {
+    /** @param attempt of the promotion that has paused the node, or 0 */
+    public RemoteSurvivor(PeerLinks links, Endpoint address, long attempt) {
+        this.attempt = attempt;
         this.links = links;
         this.address = address;
     }
@@ -85,19 +93,39 @@ public final class RemoteSurvivor implements Survivor {
                         address.port(),
                         1,
                         ApiKey.RECOVER,
-                        request.build(),
+                        request.setAttempt(attempt).build(),
                         ByteBuffer.wrap(payload),
                         TIMEOUT))
                 .payload();
     }
 
+    /** A connection suffices: a frozen process does not respond, but it has not lost its data. */
+    public static boolean acceptsConnections(Endpoint address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_TIMEOUT_MS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Waits for another node's response, or throws its {@link PeerFailureException}. */
+    public static <T> T join(CompletableFuture<T> response) {
+        try {
+            return response.get();
+        } catch (InterruptedException e) {
+            throw RecoveryException.interrupted();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof PeerFailureException failure
+                    ? failure
+                    : new CompletionException(e.getCause());
+        }
+    }
+
     private <T> T await(CompletableFuture<T> response) {
         try {
-            return response.join();
-        } catch (CompletionException e) {
-            if (!(e.getCause() instanceof PeerFailureException failure)) {
-                throw e;
-            }
+            return join(response);
+        } catch (PeerFailureException failure) {
             throw failure.isSilence()
                     ? RecoveryException.unreachable(String.valueOf(failure.getMessage()))
                     : new RecoveryException(address + ": " + failure.getMessage());

@@ -13,9 +13,12 @@ import io.raftmq.client.wire.proto.RecoveryEntries;
 import io.raftmq.client.wire.proto.RecoveryGap;
 import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.store.commitlog.api.LogFullException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 /** RECOVER in {@code raftmq recover --wait}: takes the requests from the event loops to the one thread that owns the store. */
 public final class SurvivorHandler implements ApiHandler<RecoverRequest> {
@@ -36,18 +39,30 @@ public final class SurvivorHandler implements ApiHandler<RecoverRequest> {
     public void serve(Survivor survivor) throws InterruptedException {
         while (true) {
             Request request = waiting.take();
-            try {
-                byte[] result = execute(request, survivor);
-                request.call()
-                        .answer(
-                                RecoverResponse.getDefaultInstance(),
-                                Payload.of(List.of(Unpooled.wrappedBuffer(result))));
-            } catch (RecoveryException | LogFullException e) {
-                request.call().fail(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
-            }
+            answer(request, survivor);
             if (request.header().getStep() == RecoverStep.RECOVER_RELEASE) {
                 return;
             }
+        }
+    }
+
+    /** Serves one request, if one arrives in time. */
+    public void serveNext(Survivor survivor, LongPredicate holdsLease, Duration wait) throws InterruptedException {
+        Request request = waiting.poll(wait.toMillis(), TimeUnit.MILLISECONDS);
+        if (request != null && holdsLease.test(request.header().getAttempt())) {
+            answer(request, survivor);
+        } else if (request != null) {
+            request.call().fail(ErrorCode.INVALID_ARGUMENT, "this node is paused for another raftmq site promote");
+        }
+    }
+
+    private static void answer(Request request, Survivor survivor) {
+        try {
+            byte[] result = execute(request, survivor);
+            request.call()
+                    .answer(RecoverResponse.getDefaultInstance(), Payload.of(List.of(Unpooled.wrappedBuffer(result))));
+        } catch (RecoveryException | LogFullException e) {
+            request.call().fail(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
         }
     }
 

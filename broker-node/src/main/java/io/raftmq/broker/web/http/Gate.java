@@ -38,7 +38,7 @@ final class Gate {
                 .forEach(host -> hosts.add(host.toLowerCase(Locale.ROOT)));
     }
 
-    void serve(InProcessClients started) {
+    void serve(@Nullable InProcessClients started) {
         clients = started;
     }
 

@@ -109,6 +109,13 @@ public final class Router {
         errorPages = pages;
     }
 
+    /** Returns to a starting node's routes. */
+    public synchronized void resetTo(List<Route> kept) {
+        complete = false;
+        errorPages = null;
+        entries = entries.stream().filter(entry -> kept.contains(entry.route())).toList();
+    }
+
     public List<Route> routes() {
         return entries.stream().map(Entry::route).toList();
     }

@@ -28,6 +28,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP port. It has an event loop of its own, which answers health checks, so neither partitions nor handlers can delay
@@ -139,8 +140,8 @@ public final class WebServer implements AutoCloseable {
         return pool;
     }
 
-    /** From now on handlers can call the cluster; until then {@link WebRequest#client} is a 503. */
-    public void serve(InProcessClients clients) {
+    /** From now on handlers can call the cluster; until then, and after null, {@link WebRequest#client} is a 503. */
+    public void serve(@Nullable InProcessClients clients) {
         gate.serve(clients);
     }
 

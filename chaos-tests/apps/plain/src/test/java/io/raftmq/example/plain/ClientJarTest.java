@@ -81,7 +81,7 @@ class ClientJarTest {
                         .filter(
                                 used -> !(name.endsWith("/ApiKey.class")
                                         && used.matches(
-                                                ".*/proto/((Adopt|ArchivePurged|Forward|Gateway|Recover)Re|DiskStatus|TierMarker).*")))
+                                                ".*/proto/((Adopt|ArchivePurged|Forward|Gateway|PromoteSite|PromotionStep|Recover)Re|DiskStatus|TierMarker).*")))
                         .filter(seen::add)
                         .forEach(pending::add);
             }
