@@ -5,7 +5,7 @@ groups:
   - name: raftmq
     rules:
       - alert: RaftmqHalfDown
-        expr: avg by (job) (up{job=~"raftmq.*"}) <= 0.5
+        expr: avg by (job) (up{job=~"raftmq.*"} unless on (job, instance) last_over_time(raftmq_standby_node[7d]) == 1) <= 0.5
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -318,6 +318,26 @@ groups:
           summary: Node {{ $labels.instance }} found archived objects missing or corrupt
           description: >-
             Consumers stop at their messages. "raftmq doctor" names the objects. See docs/operations/tiered-storage.md.
+
+      - alert: RaftmqStandbyBehind
+        expr: max by (job) (raftmq_standby_lag_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The standby site of {{ $labels.job }} is {{ $value | humanizeDuration }} behind
+          description: >-
+            A promotion would lose what was written in that time. Run "raftmq site status", and check the standby nodes
+            and the link between the sites. See docs/operations/standby-site.md.
+
+      - alert: RaftmqStandbyIncomplete
+        expr: sum by (job) (raftmq_standby_incomplete_partitions) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} partitions of {{ $labels.job }} have no confirmed copy in the standby site'
+          description: >-
+            "raftmq site status" names them. This is expected while a new standby is filled; otherwise its nodes are
+            down, cut off or full. See docs/operations/standby-site.md.
 
       - alert: RaftmqOpenFiles
         expr: process_files_open_files{job=~"raftmq.*"} / process_files_max_files > 0.8

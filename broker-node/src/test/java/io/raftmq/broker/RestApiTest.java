@@ -641,7 +641,7 @@ class RestApiTest {
     @Order(Integer.MAX_VALUE)
     void everyOperationHasShownItsResponse() {
         assertThat(api.operations.stream().map(RestClient.Operation::id).filter(id -> !api.succeeded.contains(id)))
-                .as("the first two need a second node, and a fork needs a minute of history")
-                .containsExactlyInAnyOrder("drainNode", "removeNode", "forkGroup");
+                .as("the first four need a second node, and a fork needs a minute of history")
+                .containsExactlyInAnyOrder("drainNode", "removeNode", "switchSite", "removeSite", "forkGroup");
     }
 }

@@ -72,6 +72,8 @@ final class RestContract {
                 receipt,
                 "password",
                 "long enough password",
+                "site",
+                "b",
                 "decision",
                 "COMMIT",
                 "at",

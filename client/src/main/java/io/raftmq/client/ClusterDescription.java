@@ -20,6 +20,8 @@ public record ClusterDescription(
      * @param metaVoter whether the node votes in the metadata group
      * @param maxReplicas how many partition replicas the node can hold; 0 if it has no limit or the cluster is below
      *     feature level 3
+     * @param site empty if the node has none
+     * @param standby whether it only holds standby copies; false during a switch
      */
     public record Node(
             int id,
@@ -32,7 +34,38 @@ public record ClusterDescription(
             boolean metaVoter,
             boolean draining,
             int maxFeatureLevel,
-            int maxReplicas) {
+            int maxReplicas,
+            String site,
+            boolean standby) {
+        /** Creates a node without a site. */
+        public Node(
+                int id,
+                String client,
+                String raft,
+                String http,
+                String rack,
+                boolean alive,
+                long epoch,
+                boolean metaVoter,
+                boolean draining,
+                int maxFeatureLevel,
+                int maxReplicas) {
+            this(
+                    id,
+                    client,
+                    raft,
+                    http,
+                    rack,
+                    alive,
+                    epoch,
+                    metaVoter,
+                    draining,
+                    maxFeatureLevel,
+                    maxReplicas,
+                    "",
+                    false);
+        }
+
         /** Creates a node without a replica limit. */
         public Node(
                 int id,

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param localRetention turns tiered storage on: older messages are kept only in the object store. Negative for no time
  *     limit; zero turns it off. Requires feature level 4. Null in the description of a topic that is not tiered
  * @param localRetentionBytes the same by size, per partition; -1 for no size limit
+ * @param standbyReplicas the copies of each partition in the standby site; default 1, and 0 for none. Requires feature
+ *     level 4. Null in the description of a topic with the default, unless there is a standby site
  */
 public record TopicSettings(
         @Nullable Integer replicationFactor,
@@ -35,7 +37,8 @@ public record TopicSettings(
         @Nullable TopicPermission permission,
         @Nullable Boolean dedupeRetries,
         @Nullable Duration localRetention,
-        @Nullable Long localRetentionBytes) {
+        @Nullable Long localRetentionBytes,
+        @Nullable Integer standbyReplicas) {
 
     private static final TopicSettings DEFAULTS = new TopicSettings(null, null, null, null, null, null);
 
@@ -54,6 +57,7 @@ public record TopicSettings(
                 flush,
                 maxMessageBytes,
                 dedupeWindow,
+                null,
                 null,
                 null,
                 null,
@@ -78,7 +82,8 @@ public record TopicSettings(
                 permission,
                 dedupeRetries,
                 localRetention,
-                localRetentionBytes);
+                localRetentionBytes,
+                standbyReplicas);
     }
 
     public TopicSettings withRetention(Duration value) {
@@ -93,7 +98,8 @@ public record TopicSettings(
                 permission,
                 dedupeRetries,
                 localRetention,
-                localRetentionBytes);
+                localRetentionBytes,
+                standbyReplicas);
     }
 
     public TopicSettings withRetentionBytes(long value) {
@@ -108,7 +114,8 @@ public record TopicSettings(
                 permission,
                 dedupeRetries,
                 localRetention,
-                localRetentionBytes);
+                localRetentionBytes,
+                standbyReplicas);
     }
 
     public TopicSettings withFlush(FlushMode value) {
@@ -123,7 +130,8 @@ public record TopicSettings(
                 permission,
                 dedupeRetries,
                 localRetention,
-                localRetentionBytes);
+                localRetentionBytes,
+                standbyReplicas);
     }
 
     public TopicSettings withMaxMessageBytes(int value) {
@@ -138,7 +146,8 @@ public record TopicSettings(
                 permission,
                 dedupeRetries,
                 localRetention,
-                localRetentionBytes);
+                localRetentionBytes,
+                standbyReplicas);
     }
 
     public TopicSettings withDedupeWindow(Duration value) {
@@ -153,7 +162,8 @@ public record TopicSettings(
                 permission,
                 dedupeRetries,
                 localRetention,
-                localRetentionBytes);
+                localRetentionBytes,
+                standbyReplicas);
     }
 
     public TopicSettings withDiskFullPolicy(DiskFullPolicy value) {
@@ -168,7 +178,8 @@ public record TopicSettings(
                 permission,
                 dedupeRetries,
                 localRetention,
-                localRetentionBytes);
+                localRetentionBytes,
+                standbyReplicas);
     }
 
     public TopicSettings withPermission(TopicPermission value) {
@@ -183,7 +194,8 @@ public record TopicSettings(
                 value,
                 dedupeRetries,
                 localRetention,
-                localRetentionBytes);
+                localRetentionBytes,
+                standbyReplicas);
     }
 
     public TopicSettings withDedupeRetries(boolean value) {
@@ -198,7 +210,24 @@ public record TopicSettings(
                 permission,
                 value,
                 localRetention,
-                localRetentionBytes);
+                localRetentionBytes,
+                standbyReplicas);
+    }
+
+    public TopicSettings withStandbyReplicas(int value) {
+        return new TopicSettings(
+                replicationFactor,
+                retention,
+                retentionBytes,
+                flush,
+                maxMessageBytes,
+                dedupeWindow,
+                diskFullPolicy,
+                permission,
+                dedupeRetries,
+                localRetention,
+                localRetentionBytes,
+                value);
     }
 
     public TopicSettings withLocalRetention(Duration value) {
@@ -226,6 +255,7 @@ public record TopicSettings(
                 permission,
                 dedupeRetries,
                 time,
-                bytes);
+                bytes,
+                standbyReplicas);
     }
 }

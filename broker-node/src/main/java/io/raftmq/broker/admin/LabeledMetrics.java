@@ -68,7 +68,10 @@ final class LabeledMetrics implements MultiCollector {
         if (node.config().rocketMq().metrics()) {
             RocketMqNames.add(to, node.config(), topics, consumers);
         }
-        local.node(node.config().nodeId()).ifPresent(self -> addNode(to, self));
+        local.node(node.config().nodeId()).ifPresent(self -> {
+            addNode(to, self);
+            StandbyMetrics.add(to, self, local.image());
+        });
         addCertificates(to, node.stats().certificates());
     }
 

@@ -19,7 +19,13 @@ final class ReplicaMetrics {
                 "Partitions this node leads that have a missing, offline or lagging replica",
                 () -> underReplicated(node));
         meters.gauge(
-                "partitions.leaderless", "Partitions whose replica on this node has no known leader", node::leaderless);
+                "partitions.leaderless",
+                "Partitions whose replica on this node has no known leader; 0 on a standby node",
+                () -> isStandby(node) ? 0 : node.leaderless());
+        meters.gauge(
+                "standby.node",
+                "1 if this node is in the standby site and serves no clients",
+                () -> isStandby(node) ? 1 : 0);
         meters.gauge(
                 "partitions.limit",
                 "Partition replicas this node can hold",
@@ -28,6 +34,13 @@ final class ReplicaMetrics {
                 "partitions.over.limit",
                 "Replicas assigned to this node but not started because of its replica limit",
                 () -> node.host().replicaLimit().waiting().size());
+    }
+
+    private static boolean isStandby(NodeView node) {
+        MetadataImage image = node.meta().image();
+        return image.node(node.config().nodeId())
+                .filter(self -> !image.sites().servesClients(self))
+                .isPresent();
     }
 
     private static double underReplicated(NodeView node) {

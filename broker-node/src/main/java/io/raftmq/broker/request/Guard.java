@@ -64,6 +64,9 @@ final class Guard {
      * started may take somebody for an administrator who is none any more, and what it passes on, others take for its own wish.
      */
     boolean isToCatchUp(ApiKey<?, ?> api, Call call) {
+        if (api.equals(ApiKey.NODE_STATS) && access.image().sites().hasStandby()) {
+            return false; // the sites' status is needed most when the site with the metadata's voters is lost
+        }
         Who who = Objects.requireNonNull(ApiRules.of(api)).who();
         Principal asker = call.caller().session().principal();
         return (who == Who.ADMINISTRATOR || who == Who.KNOWN_ADMINISTRATOR) && asker != null && !asker.isNode();

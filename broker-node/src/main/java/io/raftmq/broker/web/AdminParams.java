@@ -42,7 +42,10 @@ public record AdminParams(Params params, UnaryOperator<String> naming) {
                 choice("permission", TopicPermission.class),
                 value("dedupeRetries", given -> params.flag(naming.apply("dedupeRetries"))),
                 value("localRetention", Syntax::localRetention),
-                value("localRetentionBytes", Syntax::retentionBytes));
+                value("localRetentionBytes", Syntax::retentionBytes),
+                value(
+                        "standbyReplicas",
+                        given -> params.integer(naming.apply("standbyReplicas"), 0, Integer.MAX_VALUE)));
     }
 
     public GroupSettings groupSettings() {

@@ -64,6 +64,9 @@ final class HttpVerbsTest {
             node drain           = POST /nodes/{node}/drain
             node scrub           = POST /nodes/{node}/scrub
             node remove          = DELETE /nodes/{node}
+            site status          = GET /sites
+            site switch          = POST /sites/{site}/switch
+            site remove          = DELETE /sites/{site}
             client list          = GET /clients
             quota list           = GET /quotas
             quota set            = PUT /quotas/{kind}/{name}

@@ -89,6 +89,11 @@ public final class BackupCalls {
                 .getNodesList();
     }
 
+    /** Without the standby site, which gets its copies from the leaders. */
+    public List<NodeInfo> activeNodes() {
+        return nodes().stream().filter(node -> !node.getStandby()).toList();
+    }
+
     public BackupPartitionResponse read(BackupTopic topic, BackupPartitionRequest request) {
         return Blocking.await(read(topic, request, patience)).header();
     }

@@ -69,6 +69,7 @@ public final class ClusterAdmin implements Admin {
     private final NodeCalls nodes;
     private final VersionCalls versions;
     private final Supplier<ClusterSurvey> surveys;
+    private final Supplier<ClusterSurvey> roomSurveys;
     private final ScrubCalls scrubs;
     private final ConfigCalls configs;
     private final MoveCalls moves;
@@ -84,6 +85,7 @@ public final class ClusterAdmin implements Admin {
     private final UsageCalls usage;
     private final LedgerCalls ledgers;
     private final BackupCalls backups;
+    final SiteCalls sites;
 
     /** @param patience for one call with all its retries */
     /** @param maxListedBytes a page of dead letters ends early once its bodies reach this size */
@@ -93,7 +95,9 @@ public final class ClusterAdmin implements Admin {
         this.trims = new TrimCalls(topics, leaders, patience);
         this.nodes = new NodeCalls(metadata);
         this.versions = new VersionCalls(cluster, metadata);
-        this.surveys = () -> new ClusterSurvey(cluster, metadata.metadata(List.of()), patience);
+        this.surveys = () -> new ClusterSurvey(cluster, metadata.metadata(List.of()), patience, true);
+        this.roomSurveys = () -> new ClusterSurvey(cluster, metadata.metadata(List.of()), patience, false);
+        this.sites = new SiteCalls(metadata, surveys);
         this.scrubs = new ScrubCalls(metadata);
         this.configs = new ConfigCalls(metadata);
         this.moves = new MoveCalls(metadata);
@@ -108,7 +112,7 @@ public final class ClusterAdmin implements Admin {
         this.users = new UserCalls(metadata);
         this.usage = new UsageCalls(metadata, leaders, patience);
         this.ledgers = new LedgerCalls(metadata, groups, leaders, patience);
-        this.backups = new BackupCalls(cluster, leaders, surveys, patience);
+        this.backups = new BackupCalls(cluster, leaders, roomSurveys, patience);
     }
 
     /** For the command line; not part of the public API. */
@@ -124,7 +128,7 @@ public final class ClusterAdmin implements Admin {
     /** Each node's {@link DiskRoom} in bytes, without nodes that do not report. For the command line; not part of the public API. */
     public Map<Integer, Long> diskRoom() {
         Map<Integer, Long> room = new TreeMap<>();
-        surveys.get().facts().forEach((node, facts) -> {
+        roomSurveys.get().facts().forEach((node, facts) -> {
             NodeReport report = facts.report();
             if (report != null) {
                 room.put(node, DiskRoom.of(report));

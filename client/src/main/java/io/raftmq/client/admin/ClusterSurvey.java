@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.raftmq.client.Diagnosis;
 import io.raftmq.client.FailureCode;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.doctor.Checks;
 import io.raftmq.client.doctor.NodeFacts;
 import io.raftmq.client.net.Blocking;
@@ -28,12 +29,15 @@ import org.jspecify.annotations.Nullable;
 /** One round of asking every node directly for its metadata and its report, so that no quorum is needed. Not thread-safe. */
 final class ClusterSurvey {
     private static final Duration MAX_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration DOWN_STANDBY_TIMEOUT = Duration.ofSeconds(2);
 
     private final ClusterCalls cluster;
     private final Duration timeout;
     private final Map<Integer, NodeFacts> facts = new TreeMap<>();
     private final Map<Integer, MetadataResponse> views = new TreeMap<>();
+    private final boolean asksDownStandbys;
     private MetadataResponse best;
+    private @Nullable Outcome<NodeStatsResponse> refusal;
 
     /** A node's reply, or why there is none. */
     record Outcome<T>(@Nullable Reply<T> reply, FailureCode code, String failure) {}
@@ -42,7 +46,8 @@ final class ClusterSurvey {
             CompletableFuture<Outcome<MetadataResponse>> view, CompletableFuture<Outcome<NodeStatsResponse>> stats) {}
 
     /** @param first any node's metadata, which may be stale */
-    ClusterSurvey(ClusterCalls cluster, MetadataResponse first, Duration patience) {
+    ClusterSurvey(ClusterCalls cluster, MetadataResponse first, Duration patience, boolean asksDownStandbys) {
+        this.asksDownStandbys = asksDownStandbys;
         this.cluster = cluster;
         this.timeout = patience.compareTo(MAX_TIMEOUT) < 0 ? patience : MAX_TIMEOUT;
         best = first;
@@ -53,7 +58,7 @@ final class ClusterSurvey {
     private void askNewNodes() {
         Map<Integer, Asked> pending = new TreeMap<>();
         for (NodeInfo node : best.getNodesList()) {
-            if (node.getPort() > 0 && !facts.containsKey(node.getId())) {
+            if (node.getPort() > 0 && !facts.containsKey(node.getId()) && (asksDownStandbys || !isDownStandby(node))) {
                 pending.put(
                         node.getId(),
                         new Asked(
@@ -66,7 +71,11 @@ final class ClusterSurvey {
             if (view != null) {
                 views.put(id, view.header());
             }
-            facts.put(id, factsOf(id, Blocking.await(asked.stats()), view != null));
+            Outcome<NodeStatsResponse> stats = Blocking.await(asked.stats());
+            facts.put(id, factsOf(id, stats, view != null));
+            if (view != null && stats.reply() == null) {
+                refusal = stats;
+            }
         });
         best = views.values().stream()
                 .max(Comparator.comparingLong(MetadataResponse::getMetadataIndex)
@@ -98,12 +107,28 @@ final class ClusterSurvey {
     /** Never fails. */
     <Q extends Message, T extends Message> CompletableFuture<Outcome<T>> ask(
             NodeInfo node, ApiKey<Q, T> api, Q request) {
-        return cluster.exchange(node.getId(), new Endpoint(node.getHost(), node.getPort()), api, request, timeout)
+        return cluster.exchange(
+                        node.getId(),
+                        new Endpoint(node.getHost(), node.getPort()),
+                        api,
+                        request,
+                        isDownStandby(node) ? DOWN_STANDBY_TIMEOUT : timeout)
                 .thenApply(reply -> new Outcome<>(reply, FailureCode.INTERNAL, ""))
                 .exceptionally(thrown -> {
                     RequestException failure = RequestException.of(thrown);
                     return new Outcome<T>(null, failure.code(), String.valueOf(failure.getMessage()));
                 });
+    }
+
+    private boolean isDownStandby(NodeInfo node) {
+        return best.getMetaLeader() >= 0 && !node.getAlive() && node.getStandby();
+    }
+
+    /** @throws RaftMqException if every node that responded refused its report */
+    void requirePermitted() {
+        if (refusal != null && facts.values().stream().allMatch(node -> node.report() == null)) {
+            throw new RaftMqException(refusal.code(), false, false, refusal.failure());
+        }
     }
 
     /** The newest view. */

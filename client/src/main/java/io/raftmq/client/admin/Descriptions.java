@@ -36,7 +36,8 @@ final class Descriptions {
                                 partition.getLeader(),
                                 partition.getLeaderTerm(),
                                 partition.getReplicasList(),
-                                partition.getTargetReplicasList()))
+                                partition.getTargetReplicasList(),
+                                partition.getStandbyReplicasList()))
                         .sorted(Comparator.comparingInt(TopicDescription.Partition::partition))
                         .toList(),
                 settings(info.getSettings()));
@@ -58,7 +59,8 @@ final class Descriptions {
                 permission(settings),
                 settings.getDedupeRetries() ? true : null,
                 settings.hasLocalRetentionMs() ? Duration.ofMillis(settings.getLocalRetentionMs()) : null,
-                settings.hasLocalRetentionBytes() ? settings.getLocalRetentionBytes() : null);
+                settings.hasLocalRetentionBytes() ? settings.getLocalRetentionBytes() : null,
+                settings.hasStandbyReplicas() ? settings.getStandbyReplicas() : null);
     }
 
     private static @Nullable TopicPermission permission(io.raftmq.client.wire.proto.TopicSettings settings) {
@@ -106,6 +108,9 @@ final class Descriptions {
         if (settings.localRetentionBytes() != null) {
             wire.setLocalRetentionBytes(settings.localRetentionBytes());
         }
+        if (settings.standbyReplicas() != null) {
+            wire.setStandbyReplicas(settings.standbyReplicas());
+        }
         return wire.setDedupeRetries(Boolean.TRUE.equals(settings.dedupeRetries()))
                 .build();
     }
@@ -143,6 +148,9 @@ final class Descriptions {
         if (settings.localRetentionBytes() != null) {
             change.setLocalRetentionBytes(settings.localRetentionBytes());
         }
+        if (settings.standbyReplicas() != null) {
+            change.setStandbyReplicas(settings.standbyReplicas());
+        }
         return change.build();
     }
 
@@ -179,7 +187,9 @@ final class Descriptions {
                                 node.getMetaVoter(),
                                 node.getDraining(),
                                 node.getMaxFeatureLevel(),
-                                node.getMaxReplicas()))
+                                node.getMaxReplicas(),
+                                node.getSite(),
+                                node.getStandby()))
                         .sorted(Comparator.comparingInt(ClusterDescription.Node::id))
                         .toList());
     }

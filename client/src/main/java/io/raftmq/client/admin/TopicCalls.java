@@ -148,6 +148,9 @@ final class TopicCalls {
                         && !settings.localRetention().isZero())) {
             requireUpgraded("tiered storage", List.of(topic));
         }
+        if (settings.standbyReplicas() != null) {
+            requireUpgraded("a topic's standby replicas", List.of(topic));
+        }
         if (Boolean.TRUE.equals(settings.dedupeRetries())) {
             requireUpgraded("storing retries once", List.of(topic));
         }

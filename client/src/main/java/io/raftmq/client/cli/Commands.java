@@ -27,6 +27,7 @@ final class Commands {
         BY_NAME.put("dlq", DeadLetterCommand.class);
         BY_NAME.put("bench", BenchCommand.class);
         BY_NAME.put("node", NodeCommand.class);
+        BY_NAME.put("site", SiteCommand.class);
         BY_NAME.put("config", ConfigCommand.class);
         BY_NAME.put("client", ClientCommand.class);
         BY_NAME.put("quota", QuotaCommand.class);

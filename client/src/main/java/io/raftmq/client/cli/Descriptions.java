@@ -30,7 +30,9 @@ final class Descriptions {
     private Descriptions() {}
 
     static Shown cluster(ClusterDescription cluster, Map<Integer, String> versions, List<TopicDescription> topics) {
-        Table table = new Table("NODE", "ALIVE", "CLIENT", "RAFT", "HTTP", "RACK", "META", "MAX REPLICAS", "VERSION");
+        Table table = new Table(
+                        "NODE", "ALIVE", "CLIENT", "RAFT", "HTTP", "RACK", "META", "MAX REPLICAS", "VERSION", "SITE")
+                .withOptionalLastColumn();
         for (ClusterDescription.Node node : cluster.nodes()) {
             String meta = node.id() == cluster.metaLeader() ? "leader" : node.metaVoter() ? "voter" : "learner";
             String alive = cluster.metaLeader() < 0
@@ -45,7 +47,8 @@ final class Descriptions {
                     node.rack(),
                     meta,
                     node.maxReplicas() == 0 ? "-" : node.maxReplicas(),
-                    versions.getOrDefault(node.id(), "-"));
+                    versions.getOrDefault(node.id(), "-"),
+                    node.site() + (node.standby() ? " (standby)" : ""));
         }
         long partitions = topics.stream().mapToLong(t -> t.partitions().size()).sum();
         String text = "cluster " + cluster.clusterId() + ", metadata leader "
@@ -57,7 +60,8 @@ final class Descriptions {
     }
 
     static Shown partitions(List<TopicDescription> topics) {
-        Table table = new Table("TOPIC", "PARTITION", "LEADER", "TERM", "REPLICAS", "MOVING TO");
+        Table table = new Table("TOPIC", "PARTITION", "LEADER", "TERM", "REPLICAS", "MOVING TO", "STANDBY")
+                .withOptionalLastColumn();
         List<TopicJson.Placement> all = topics.stream()
                 .flatMap(topic -> TopicJson.placements(topic).stream())
                 .toList();
@@ -67,7 +71,8 @@ final class Descriptions {
                 each.leader() < 0 ? "none" : each.leader(),
                 each.term(),
                 list(each.replicas()),
-                list(each.targetReplicas())));
+                list(each.targetReplicas()),
+                each.standbys().isEmpty() ? "" : list(each.standbys())));
         return Shown.of(table.toString(), TopicJson.PLACEMENT.jsonArray(all));
     }
 
@@ -80,6 +85,7 @@ final class Descriptions {
         TopicSettings settings = topic.settings();
         return "topic " + topic.name() + " (uid " + Long.toHexString(topic.uid()) + ")"
                 + ", replicas " + settings.replicationFactor()
+                + (settings.standbyReplicas() == null ? "" : ", standby replicas " + settings.standbyReplicas())
                 + ", retention " + retention(settings.retention())
                 + ", retention bytes " + settings.retentionBytes() + TierText.settings(settings)
                 + ", flush " + settings.flush()
@@ -173,7 +179,7 @@ final class Descriptions {
                 + ", expired to " + settings.expiredTo() + (Boolean.TRUE.equals(settings.paused()) ? ", PAUSED" : "");
     }
 
-    private static String list(List<Integer> nodes) {
+    static String list(List<Integer> nodes) {
         return nodes.isEmpty()
                 ? "-"
                 : String.join(",", nodes.stream().map(String::valueOf).toList());

@@ -72,12 +72,9 @@ final class NodeCommand {
                     boolean acceptLoss)
             throws InterruptedException {
         try (RaftMqClient client = root.connect()) {
-            ScrubRun run = new ScrubRun(
-                    nodes != null
-                            ? nodes
-                            : client.admin().describeCluster().nodes().stream()
-                                    .map(node -> node.id())
-                                    .toList());
+            ScrubRun run = nodes != null
+                    ? new ScrubRun(nodes)
+                    : ScrubRun.ofAll(client.admin().describeCluster());
             int exit = run.run(client.admin(), rate, acceptLoss);
             root.print(run);
             return exit;

@@ -79,7 +79,7 @@ final class RebalanceRun {
         }
     }
 
-    private static Shown shown(MoveProgress progress) {
+    static Shown shown(MoveProgress progress) {
         return Shown.of(
                 progress.done()
                         ? "no moves are left"

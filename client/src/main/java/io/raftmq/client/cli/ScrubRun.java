@@ -1,6 +1,7 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.Admin;
+import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.ScrubStatus;
 import io.raftmq.client.cli.support.Shown;
@@ -27,6 +28,19 @@ final class ScrubRun implements Shown {
 
     ScrubRun(Collection<Integer> nodes) {
         this.nodes = new TreeSet<>(nodes);
+    }
+
+    /** A standby node that is down fails at once, so that it does not delay the others. */
+    static ScrubRun ofAll(ClusterDescription cluster) {
+        ScrubRun run = new ScrubRun(List.of());
+        for (ClusterDescription.Node node : cluster.nodes()) {
+            if (node.standby() && !node.alive()) {
+                run.failed(node.id(), "this standby node is down", ExitCodes.UNREACHABLE);
+            } else {
+                run.nodes.add(node.id());
+            }
+        }
+        return run;
     }
 
     /** Returns the exit code. */

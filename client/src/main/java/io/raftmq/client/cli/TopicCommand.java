@@ -258,7 +258,8 @@ final class TopicCommand {
                         given.permission,
                         given.dedupeRetries,
                         given.localRetention,
-                        given.localRetentionBytes);
+                        given.localRetentionBytes,
+                        given.standbyReplicas);
     }
 
     /** What can be set when a topic is created and later. */
@@ -292,6 +293,12 @@ final class TopicCommand {
                 description =
                         "Turns tiered storage on: the size kept on local disks per partition, or 'none' for no size limit")
         private @Nullable Long localRetentionBytes;
+
+        @Option(
+                names = "--standby-replicas",
+                paramLabel = "N",
+                description = "Copies of each partition in the standby site; default 1, and 0 for none")
+        private @Nullable Integer standbyReplicas;
 
         @Option(
                 names = "--flush",

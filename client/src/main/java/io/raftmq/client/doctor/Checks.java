@@ -20,14 +20,13 @@ import java.util.TreeMap;
 
 /** Runs all checks on one view of a cluster. */
 public final class Checks {
-    private static final NodeFacts NOT_ASKED =
-            new NodeFacts(NodeFacts.Status.UNREACHABLE, null, "it has not registered yet");
 
     private final MetadataResponse metadata;
     private final Findings findings = new Findings();
     private final Set<Integer> up = new HashSet<>();
     private final List<NodeReport> reports = new ArrayList<>();
     private final Map<String, List<Integer>> versions = new TreeMap<>();
+    private final List<Integer> standbysDown = new ArrayList<>();
     private int responding;
 
     private Checks(MetadataResponse metadata) {
@@ -41,7 +40,12 @@ public final class Checks {
     public static Diagnosis run(MetadataResponse metadata, Map<Integer, NodeFacts> nodes, long nowMs) {
         Checks checks = new Checks(metadata);
         metadata.getNodesList()
-                .forEach(node -> checks.checkNode(node, nodes.getOrDefault(node.getId(), NOT_ASKED), nowMs));
+                .forEach(node -> checks.checkNode(node, nodes.getOrDefault(node.getId(), NodeFacts.NOT_ASKED), nowMs));
+        SiteChecks.run(
+                SiteStatus.of(metadata, nodes, nowMs),
+                checks.standbysDown,
+                metadata.getMetaLeader() >= 0,
+                checks.findings);
         checks.checkQuorum();
         new PartitionChecks(checks.up, checks.reports).run(metadata, checks.findings);
         SpaceChecks.checkDeletions(checks.reports, nowMs, checks.findings);
@@ -68,7 +72,9 @@ public final class Checks {
         if (facts.responds() || heard) {
             up.add(id);
         }
-        if (!facts.responds()) {
+        if (node.getStandby() && (!facts.responds() || (metadata.getMetaLeader() >= 0 && !heard))) {
+            standbysDown.add(id);
+        } else if (!facts.responds()) {
             findings.add(
                     WARNING,
                     "node-down",

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param failure why it has no report; empty if it has one
  */
 public record NodeFacts(Status status, @Nullable NodeReport report, String failure) {
+    static final NodeFacts NOT_ASKED = new NodeFacts(Status.UNREACHABLE, null, "it has not registered yet");
+
     public enum Status {
         REPORTED,
         /** It responds, but its release has no NODE_STATS. */

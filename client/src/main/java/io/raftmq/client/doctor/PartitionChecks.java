@@ -86,7 +86,10 @@ final class PartitionChecks {
                     "Restart the nodes that are down, or replace lost ones with empty nodes, and let them catch up. Until then stop no other node."
                             + see("recovery"));
         }
-        if (!fewReplicas.isEmpty() && metadata.getNodesCount() >= SAFE_REPLICAS) {
+        long serving = metadata.getNodesList().stream()
+                .filter(node -> !node.getStandby())
+                .count();
+        if (!fewReplicas.isEmpty() && serving >= SAFE_REPLICAS) {
             findings.add(
                     INFO,
                     "replication-factor",

@@ -198,7 +198,10 @@ final class LedPartitions {
         Partition placement = image.partitions().get(id);
         if (raft != null && placement != null) {
             addFollowers(all, placement.replicas(), false, raft, image);
-            addFollowers(all, placement.learners(), true, raft, image);
+            List<Replica> joining = placement.learners().stream()
+                    .filter(learner -> !image.isStandby(learner.node()))
+                    .toList();
+            addFollowers(all, joining, true, raft, image);
         }
         return all.build();
     }

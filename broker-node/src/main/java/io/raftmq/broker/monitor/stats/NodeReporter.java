@@ -10,6 +10,7 @@ import io.raftmq.client.wire.proto.LedPartition;
 import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.wire.proto.QuarantinedReplica;
 import io.raftmq.client.wire.proto.ScrubState;
+import io.raftmq.client.wire.proto.StandbyCopy;
 import io.raftmq.client.wire.proto.TrafficReport;
 import io.raftmq.client.wire.proto.TrafficRequest;
 import io.raftmq.meta.model.MetadataImage;
@@ -60,6 +61,7 @@ final class NodeReporter {
         report.addAllPartitions(partitions.collect(image));
         addDisk(report);
         TierFigures.addStore(node, image, report);
+        StandbyCopies.add(node, image, report);
         report.addAllLimits(limits.sample(image, report.getLogBytes() + report.getStateBytes()));
         report.getDiskBuilder().addAllEarlyDeletions(SpaceLosses.of(report.getPartitionsList(), image));
         Runtime jvm = Runtime.getRuntime();
@@ -108,7 +110,9 @@ final class NodeReporter {
     /** Leaves out the partitions that do not fit into a frame. */
     static ByteBuffer encode(NodeReport whole) {
         NodeReport.Builder report = whole.toBuilder().clearPartitions();
-        long bytes = 0;
+        long bytes = whole.getStandbyCopiesList().stream()
+                .mapToLong(StandbyCopy::getSerializedSize)
+                .sum();
         for (LedPartition partition : whole.getPartitionsList()) {
             if (bytes + partition.getSerializedSize() <= MAX_PARTITION_BYTES) {
                 bytes += partition.getSerializedSize();

@@ -113,7 +113,7 @@ final class PartitionReplica {
                 loaded,
                 () -> guarded("load its state", () -> {
                     loaded.join();
-                    status.applied(from.state().appliedIndex());
+                    status.applied(from.state().appliedIndex(), machine.groupTimeMs());
                     status.waiting(machine.waiting());
                     status.stored(machine.stateSizes());
                     status.archived(machine.archive());
@@ -175,7 +175,7 @@ final class PartitionReplica {
     }
 
     private void applied(long index, RaftGroup by, boolean trimmed) {
-        status.applied(index);
+        status.applied(index, machine.groupTimeMs());
         status.waiting(machine.waiting());
         status.stored(machine.stateSizes());
         status.archived(machine.archive());

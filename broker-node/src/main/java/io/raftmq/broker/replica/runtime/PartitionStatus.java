@@ -12,6 +12,7 @@ public final class PartitionStatus {
     private final AtomicLong archiveHeldUntilNanos = new AtomicLong(System.nanoTime());
     private volatile long servingTerm;
     private volatile long appliedIndex;
+    private volatile long groupTimeMs;
     private volatile StateSizes stateSizes = StateSizes.NONE;
     private volatile long archivedTo;
     private volatile long archivedBytes;
@@ -41,6 +42,11 @@ public final class PartitionStatus {
     /** Raft index of the last entry applied here. */
     public long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** The group time of that entry; 0 before the first. */
+    public long groupTimeMs() {
+        return groupTimeMs;
     }
 
     /** As of that entry. */
@@ -92,7 +98,8 @@ public final class PartitionStatus {
         reportVersion.incrementAndGet();
     }
 
-    void applied(long index) {
+    void applied(long index, long timeMs) {
+        groupTimeMs = timeMs;
         appliedIndex = index;
     }
 

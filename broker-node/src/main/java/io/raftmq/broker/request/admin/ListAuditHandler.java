@@ -49,7 +49,8 @@ public final class ListAuditHandler implements ApiHandler<ListAuditRequest> {
     private CompletableFuture<ListAuditResponse> ask(Node node, ListAuditRequest request) {
         ListAuditResponse missing =
                 ListAuditResponse.newBuilder().addMissingNodes(node.id()).build();
-        if (node.client().port() == 0) {
+        if (node.client().port() == 0
+                || (!node.alive() && services.meta().image().isStandby(node.id()))) {
             return CompletableFuture.completedFuture(missing);
         }
         return services.links()

@@ -32,7 +32,8 @@ final class ListRefusalsHandler implements ApiHandler<ListRefusalsRequest> {
         for (Node peer : node.meta().image().nodes().values()) {
             if (!request.getLocal()
                     && peer.id() != node.config().nodeId()
-                    && peer.client().port() != 0) {
+                    && peer.client().port() != 0
+                    && (peer.alive() || !node.meta().image().isStandby(peer.id()))) {
                 parts.add(ask(peer, request.toBuilder().setLocal(true).build()));
             }
         }

@@ -86,7 +86,9 @@ final class TierPrecondition {
                             + FeatureLevel.TIER);
         }
         Map<Integer, CompletableFuture<Store>> stores = new TreeMap<>();
-        image.nodes().values().forEach(each -> stores.put(each.id(), storeOf(each)));
+        image.nodes().values().stream()
+                .filter(each -> each.alive() || !image.sites().isStandby(each))
+                .forEach(each -> stores.put(each.id(), storeOf(each)));
         boolean inUse = image.topics().values().stream()
                 .anyMatch(topic -> topic.config().localRetention().isOn());
         return CompletableFuture.allOf(stores.values().toArray(CompletableFuture<?>[]::new))

@@ -159,7 +159,7 @@ final class Plan {
         Set<String> tables = new TreeSet<>();
         for (ClusterDescription.Node node : target.admin().describeCluster().nodes()) {
             try {
-                if (node.alive()) {
+                if (node.alive() && !node.standby()) {
                     tables.add(target.admin()
                             .nodeSettings(node.id())
                             .get(Setting.ROCKETMQ_DELAY_LEVELS.key())

@@ -45,7 +45,7 @@ final class Room {
     synchronized List<String> shortages(Collection<TopicSurvey> surveys) {
         measure();
         List<Integer> nodes = target.admin().describeCluster().nodes().stream()
-                .filter(node -> node.alive() && !node.draining())
+                .filter(node -> node.alive() && !node.draining() && !node.standby())
                 .map(ClusterDescription.Node::id)
                 .toList();
         Map<Integer, Long> needed = new TreeMap<>();

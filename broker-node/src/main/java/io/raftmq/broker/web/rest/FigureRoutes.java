@@ -139,7 +139,8 @@ final class FigureRoutes {
                 partition.leader(),
                 Math.max(partition.placement().term(), partition.report().getTerm()),
                 partition.placement().replicas().stream().map(Replica::node).toList(),
-                partition.placement().targets().stream().map(Replica::node).toList());
+                partition.placement().targets().stream().map(Replica::node).toList(),
+                partition.placement().standbys().stream().map(Replica::node).toList());
     }
 
     private static Lag lag(ClusterStats stats, String name, @Nullable String topic) {

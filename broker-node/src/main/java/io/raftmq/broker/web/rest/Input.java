@@ -111,6 +111,10 @@ final class Input {
         return request.path("group");
     }
 
+    String site() {
+        return request.path("site");
+    }
+
     int node() {
         return (int) request.pathNumber("node", Integer.MAX_VALUE);
     }

@@ -21,6 +21,7 @@ public final class RestApi {
         ClusterRoutes.addTo(api, stats);
         ConfigRoutes.addTo(api);
         DiagnosisRoutes.addTo(api, stats);
+        SiteRoutes.addTo(api, stats);
         TopicRoutes.addTo(api);
         GroupRoutes.addTo(api);
         SendRoutes.addTo(api);

@@ -34,6 +34,7 @@ final class TopicRoutes {
             Field.of(
                     "localRetentionBytes:size",
                     "Turns tiered storage on: the size kept on local disks per partition, or `none` for no size limit"),
+            Field.of("standbyReplicas:int", "Copies of each partition in the standby site; default 1, and 0 for none"),
             Field.of("flush", "`SYNC` or `ASYNC`"),
             Field.of("maxMessageBytes:size", "The maximum message size"),
             Field.of("dedupeWindow:duration", "How long dedupe keys are retained"),

@@ -36,7 +36,7 @@ final class ArchiveWriter {
     static void requireStore(BackupCalls cluster, List<RestorePlan.Target> topics, boolean verify) {
         if (topics.stream().anyMatch(RestorePlan.Target::isTiered)) {
             cluster.write(
-                    cluster.nodes().stream().filter(NodeInfo::getAlive).toList(),
+                    cluster.activeNodes().stream().filter(NodeInfo::getAlive).toList(),
                     RestoreReplicaRequest.newBuilder()
                             .setStep(BackupStep.BACKUP_STORE)
                             .setVerifyStore(verify)

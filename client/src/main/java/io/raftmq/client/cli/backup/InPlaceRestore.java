@@ -71,7 +71,7 @@ final class InPlaceRestore {
 
     /** Stops the partition and gives up its replicas. After a refusal it continues as it was, unless an earlier run has given them up. */
     private RestoreMetadataResponse place(int number, BackupPartition copy) throws IOException {
-        List<Integer> eligible = nodes.stream()
+        List<Integer> eligible = cluster.activeNodes().stream()
                 .filter(node -> !node.getDraining())
                 .map(NodeInfo::getId)
                 .toList();

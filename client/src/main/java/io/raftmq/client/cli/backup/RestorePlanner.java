@@ -49,7 +49,7 @@ final class RestorePlanner {
         existing = byName(metadata.getTopicsList());
         saved = manifest.getPartitionsList().stream()
                 .collect(Collectors.groupingBy(partition -> partition.getPoint().getTopicUid()));
-        nodes = cluster.nodes().stream()
+        nodes = cluster.activeNodes().stream()
                 .filter(node -> node.getAlive() && !node.getDraining())
                 .map(NodeInfo::getId)
                 .toList();

@@ -8,8 +8,16 @@ import java.util.List;
 public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
 
+    private boolean lastIsOptional;
+
     public Table(String... titles) {
         row((Object[]) titles);
+    }
+
+    /** Leaves the last column out if all its cells are empty. */
+    public Table withOptionalLastColumn() {
+        lastIsOptional = true;
+        return this;
     }
 
     public Table row(Object... cells) {
@@ -23,7 +31,11 @@ public final class Table {
 
     @Override
     public String toString() {
-        int columns = rows.get(0).size();
+        int last = rows.get(0).size() - 1;
+        int columns = lastIsOptional
+                        && rows.stream().skip(1).allMatch(row -> row.get(last).isEmpty())
+                ? last
+                : last + 1;
         int[] widths = new int[columns];
         for (List<String> row : rows) {
             for (int i = 0; i < columns; i++) {

@@ -37,6 +37,11 @@ public final class ClusterJson {
             .with("raft", TEXT, each -> each.node().raft())
             .with("http", TEXT, each -> each.node().http())
             .with("rack", TEXT, each -> each.node().rack())
+            .optional("site", TEXT, each -> SiteJson.orNull(each.node().site()))
+            .optional(
+                    "standby",
+                    BOOL,
+                    each -> each.node().site().isEmpty() ? null : each.node().standby())
             .with("epoch", ID, each -> each.node().epoch())
             .with("metaVoter", BOOL, each -> each.node().metaVoter())
             .with("maxFeatureLevel", INT, each -> each.node().maxFeatureLevel())

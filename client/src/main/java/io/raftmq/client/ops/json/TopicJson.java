@@ -19,7 +19,13 @@ import java.util.Objects;
 /** Topics and their partitions. */
 public final class TopicJson {
     public record Placement(
-            String topic, int partition, int leader, long term, List<Integer> replicas, List<Integer> targetReplicas) {}
+            String topic,
+            int partition,
+            int leader,
+            long term,
+            List<Integer> replicas,
+            List<Integer> targetReplicas,
+            List<Integer> standbys) {}
 
     /** A cancelled move has no target nodes. */
     public record Move(TopicPartition partition, List<Integer> to) {}
@@ -42,7 +48,8 @@ public final class TopicJson {
             .with("leader", INT, Placement::leader)
             .with("term", ID, Placement::term)
             .with("replicas", INT.list(), Placement::replicas)
-            .with("targetReplicas", INT.list(), Placement::targetReplicas);
+            .with("targetReplicas", INT.list(), Placement::targetReplicas)
+            .optional("standbys", INT.list(), each -> each.standbys().isEmpty() ? null : each.standbys());
 
     private static final Shape<TopicSettings> SETTINGS = new Shape<TopicSettings>()
             .with("replicationFactor", INT, TopicSettings::replicationFactor)
@@ -61,7 +68,8 @@ public final class TopicJson {
                     "permission",
                     TEXT,
                     settings -> Objects.requireNonNullElse(settings.permission(), TopicPermission.READ_WRITE))
-            .with("dedupeRetries", BOOL, settings -> Boolean.TRUE.equals(settings.dedupeRetries()));
+            .with("dedupeRetries", BOOL, settings -> Boolean.TRUE.equals(settings.dedupeRetries()))
+            .with("standbyReplicas", INT, settings -> Objects.requireNonNullElse(settings.standbyReplicas(), 1));
 
     public static final Shape<TopicDescription> TOPIC = new Shape<TopicDescription>("Topic")
             .with("name", TEXT, TopicDescription::name)
@@ -105,7 +113,8 @@ public final class TopicJson {
                         each.leader(),
                         each.leaderTerm(),
                         each.replicas(),
-                        each.targetReplicas()))
+                        each.targetReplicas(),
+                        each.standbys()))
                 .toList();
     }
 }

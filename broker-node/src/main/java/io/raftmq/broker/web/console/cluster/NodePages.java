@@ -44,6 +44,7 @@ public final class NodePages {
         site.figures("/nodes", (request, cluster) -> list(cluster));
         site.figures("/nodes/{id}", NodePages::detail);
         site.page("/nodes/{id}/settings", Need.OBSERVE, NodeSettingsPage::page);
+        StandbyPage.addTo(site);
     }
 
     private static Page list(ClusterStats cluster) {
@@ -66,7 +67,13 @@ public final class NodePages {
             NodeReport report = node.report();
             nodes.row(Stream.concat(
                             Stream.of(
-                                    name(node.id()),
+                                    node.node().site().isEmpty()
+                                            ? name(node.id())
+                                            : label(
+                                                            "sites.node",
+                                                            node.id(),
+                                                            node.node().site())
+                                                    .to(Links.node(node.id())),
                                     status(node),
                                     code(node.node().client())),
                             Stream.of(
@@ -84,6 +91,7 @@ public final class NodePages {
         Page page = new Page(Section.NODES, "nodes.about")
                 .offer(NodeActions.DISK_POLICY.button("policy", "refuse"))
                 .add(nodes);
+        StandbyPage.statusOf(cluster).map(StandbyPage::tiles).ifPresent(page::add);
         List<EarlyDeletion> deletions =
                 SpaceChecks.deletions(cluster.nodes().stream().map(NodeStats::report));
         if (!deletions.isEmpty()) {

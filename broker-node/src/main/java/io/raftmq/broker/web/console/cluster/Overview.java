@@ -46,6 +46,7 @@ public final class Overview {
                 .and(
                         "nav.deadLetters",
                         count(cluster.backlog().deadLetters()).alarming().to("/dead-letters")));
+        StandbyPage.statusOf(cluster).map(StandbyPage::tiles).ifPresent(page::add);
         if (cluster.topics().isEmpty()) {
             return page.add(new Block.Notice(
                             Tone.INFO, label("overview.start").to("/topics"), label("overview.startAdvice")))

@@ -42,7 +42,10 @@ final class Problems {
         if (!hasMetadataLeader) {
             problems.add(Tone.BAD, label("problem.metadata"), "/nodes", "problem.metadataAdvice");
         }
-        cluster.nodes().forEach(node -> problems.checkNode(node, cluster.timeMs()));
+        cluster.nodes().stream()
+                .filter(node -> !node.isMissing() || cluster.image().sites().servesClients(node.node()))
+                .forEach(node -> problems.checkNode(node, cluster.timeMs()));
+        StandbyPage.statusOf(cluster).flatMap(StandbyPage::problem).ifPresent(problems.found::add);
         problems.checkPartitions(cluster);
         problems.checkDeletions(cluster);
         List<Block.Notice> found = problems.found;

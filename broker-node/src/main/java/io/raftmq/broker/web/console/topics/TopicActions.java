@@ -38,6 +38,7 @@ public final class TopicActions {
         Field.line("retention-bytes", "topic.retentionBytes", "none"),
         Field.line("local-retention", "tier.retention", "off"),
         Field.line("local-retention-bytes", "tier.retentionBytes", "none"),
+        Field.line("standby-replicas", "sites.replicas", "1"),
         Field.select("flush", "topic.flush", "", "SYNC", "ASYNC"),
         Field.line("max-message-bytes", "topic.maxMessage", "4MiB"),
         Field.line("dedupe-window", "topic.dedupe", "4h"),

@@ -108,6 +108,8 @@ public final class TopicPages {
                                 local.isOn() ? Durations.format(Duration.ofMillis(local.ms())) : "",
                                 "local-retention-bytes",
                                 local.isOn() ? Sizes.format(local.bytes()) : "",
+                                "standby-replicas",
+                                config.standbyReplicas() == 1 ? "" : config.standbyReplicas(),
                                 "flush",
                                 flush,
                                 "max-message-bytes",
@@ -167,6 +169,7 @@ public final class TopicPages {
                                 config.retentionBytes() < 0
                                         ? label("unit.unlimited")
                                         : bytes((double) config.retentionBytes()))
+                        .and("sites.replicas", count(config.standbyReplicas()))
                         .and("topic.flush", text(flush))
                         .and("topic.maxMessage", bytes(config.maxMessageBytes()))
                         .and("topic.dedupe", seconds(config.dedupeWindowMs() / 1_000.0))

@@ -1,0 +1,107 @@
+package io.raftmq.client.cli;
+
+import io.raftmq.client.Admin;
+import io.raftmq.client.MoveProgress;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.admin.SiteCalls;
+import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.doctor.SiteStatus;
+import io.raftmq.client.ops.json.SiteJson;
+import io.raftmq.client.wire.proto.MetadataResponse;
+import java.io.IOException;
+import java.util.concurrent.CancellationException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The active and the standby site. */
+@Command(
+        name = "site",
+        description = "Shows the standby site's lag, and changes which site is active.",
+        footer = {"", "Examples:", "  raftmq site status", "  raftmq site switch b"})
+final class SiteCommand {
+    private static final long POLL_MILLIS = 500;
+
+    private final RootCommand root;
+
+    SiteCommand(RootCommand root) {
+        this.root = root;
+    }
+
+    @Command(
+            description = {
+                "Shows the sites, the standby's lag, and the partitions that are behind or have no complete copy.",
+                "Works from either site, also while the other is down."
+            })
+    int status(@Option(names = "--all", description = "List every partition, as --json does") boolean all) {
+        return root.show(admin -> {
+            SiteStatus status = SiteCalls.of(admin).status();
+            return Shown.of(SiteText.of(status, all), SiteJson.STATUS.json(status));
+        });
+    }
+
+    @Command(
+            name = "switch",
+            description = {
+                "Makes the standby site active and the other one the standby, without loss. Both must be up.",
+                "Waits for the switch, which continues if the command is interrupted. Repeat it to wait again."
+            })
+    int switchTo(
+            @Parameters(paramLabel = "SITE", description = "The site that becomes active") String site,
+            @Option(names = "--no-wait", description = "Return once the switch has begun") boolean noWait,
+            @Mixin Confirmation confirmation)
+            throws IOException, InterruptedException {
+        try (RaftMqClient client = root.connect()) {
+            SiteCalls sites = SiteCalls.of(client.admin());
+            if (sites.roles().getStandbySite().equals(site)) {
+                confirmation.ask(root, "Move all leaders and clients to site " + site + "?", "nothing was moved");
+            }
+            boolean done = sites.switchTo(site);
+            if (!done && !noWait) {
+                await(client.admin(), site);
+                done = true;
+            }
+            root.print(Shown.of(
+                    done ? "site " + site + " is active" : "switching to site " + site,
+                    SiteJson.SWITCH.json(new SiteJson.Switch(site, done))));
+        }
+        return ExitCodes.OK;
+    }
+
+    @Command(description = "Removes the nodes of a standby site that is down for good.")
+    int remove(
+            @Parameters(paramLabel = "SITE", description = "The standby site") String site,
+            @Mixin Confirmation confirmation)
+            throws IOException {
+        confirmation.ask(root, "Remove site " + site + " and give up its copies?", "nothing was removed");
+        return root.show(admin -> {
+            SiteCalls.of(admin).remove(site);
+            return Shown.of("removed site " + site, SiteJson.REMOVED.json(site));
+        });
+    }
+
+    private void await(Admin admin, String site) throws InterruptedException {
+        MoveProgress told = null;
+        while (isSwitching(SiteCalls.of(admin).roles(), site)) {
+            MoveProgress now = admin.moveProgress();
+            if (!now.equals(told) && !root.json()) {
+                root.progress()
+                        .println(
+                                now.done()
+                                        ? "moving the metadata group"
+                                        : RebalanceRun.shown(now).text());
+                root.progress().flush();
+                told = now;
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    private static boolean isSwitching(MetadataResponse roles, String site) {
+        if (!roles.getActiveSite().equals(site)) {
+            throw new CancellationException("the switch was replaced by one to site " + roles.getActiveSite());
+        }
+        return !roles.getSwitchingFrom().isEmpty();
+    }
+}
