@@ -150,6 +150,7 @@ public final class NodeAgent {
         NodeHeartbeatRequest beat = NodeHeartbeatRequest.newBuilder()
                 .setNodeId(registration.getNode().getId())
                 .setEpoch(epoch)
+                .setSite(registration.getNode().getSite())
                 .setDiskUsedPercent(diskUsedPercent.getAsInt())
                 .setDisk(diskUsage.get())
                 .setMetadataIndex(metadataIndex.getAsLong())

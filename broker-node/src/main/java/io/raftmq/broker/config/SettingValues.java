@@ -208,7 +208,7 @@ final class SettingValues {
     }
 
     /** The text as given; empty when it was required and is missing (which is among the problems then). */
-    public String text(Setting setting) {
+    String text(Setting setting) {
         return texts.getOrDefault(setting, "");
     }
 

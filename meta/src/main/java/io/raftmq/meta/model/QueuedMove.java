@@ -16,7 +16,7 @@ public record QueuedMove(GroupId id, List<Integer> from, List<Integer> to, int m
         to = List.copyOf(to);
     }
 
-    /** Whether it follows from a change of the replication factor, and not from a rebalance. */
+    /** Whether it follows from a change of the replication factor or a site switch, and not from a rebalance. */
     public boolean isResize() {
         return to.isEmpty();
     }

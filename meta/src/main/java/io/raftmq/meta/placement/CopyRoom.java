@@ -21,6 +21,12 @@ final class CopyRoom {
     CopyRoom(MetadataImage image, NodeReports reports) {
         this.reports = reports;
         for (Partition partition : image.partitions().values()) {
+            for (Replica standby : partition.standbys()) {
+                if (!partition.replicas().contains(standby)
+                        && !partition.targets().contains(standby)) {
+                    promised.merge(standby.node(), missing(partition, standby.node()), Long::sum);
+                }
+            }
             for (Replica target : partition.targets()) {
                 if (!partition.replicas().contains(target)) {
                     promised.merge(target.node(), missing(partition, target.node()), Long::sum);
@@ -60,7 +66,8 @@ final class CopyRoom {
     }
 
     private long needed(Partition partition, Node node) {
-        return promised.getOrDefault(node.id(), 0L) + missing(partition, node.id());
+        boolean isPromised = partition.standbys().contains(node.replica());
+        return promised.getOrDefault(node.id(), 0L) + (isPromised ? 0 : missing(partition, node.id()));
     }
 
     long missing(Partition partition, int node) {

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * unless it drains or leaves; a node that lost its directory votes again under its new address. Where those that stay are
  * no majority, the nodes that drain vote until they are empty, for then they are to be stopped. A dead voter is not
  * replaced, for it will be back. Nobody is left out, not even an initial node that has yet to register: it learns from this
- * group where to do so.
+ * group where to do so. All voters are in one site.
  */
 public final class MetaVoters {
     private MetaVoters() {}
@@ -27,8 +27,10 @@ public final class MetaVoters {
      */
     public static Membership wanted(MetadataImage image, Membership now) {
         List<Node> nodes = List.copyOf(image.nodes().values());
+        boolean inStandbySite = staysInOldSite(image, now);
         // A dead newcomer would keep the others waiting.
         List<Node> able = nodes.stream()
+                .filter(node -> image.sites().isStandby(node) == inStandbySite)
                 .filter(node -> node.alive() || now.voters().contains(node.peer()))
                 .toList();
         if (able.isEmpty()) {
@@ -40,6 +42,25 @@ public final class MetaVoters {
         Set<PeerAddress> learning = peers(
                 nodes.stream().filter(node -> !voting.contains(node.peer())).toList());
         return new Membership(voting, learning);
+    }
+
+    public static boolean hasStandbyVoter(MetadataImage image, Membership now) {
+        return image.nodes().values().stream().anyMatch(node -> image.sites().isStandby(node) && voted(node, now));
+    }
+
+    /** The metadata group switches last, so that a switch to a site that fails meanwhile can still be reversed. */
+    private static boolean staysInOldSite(MetadataImage image, Membership now) {
+        return image.sites().switching()
+                && hasStandbyVoter(image, now)
+                && (!activeSiteCanVote(image) || SiteMoves.left(image) > 0);
+    }
+
+    /** Whether three nodes of the active site are alive, or all if it has fewer. */
+    static boolean activeSiteCanVote(MetadataImage image) {
+        List<Node> nodes = image.nodes().values().stream()
+                .filter(node -> node.takesReplicas() && !image.sites().isStandby(node))
+                .toList();
+        return !nodes.isEmpty() && nodes.stream().filter(Node::alive).count() >= Math.min(3, nodes.size());
     }
 
     private static int size(MetadataImage image, List<Node> nodes, List<Node> staying) {

@@ -43,6 +43,9 @@ public final class MoveQueue {
             Partition partition = image.partition(move.id()).orElseThrow();
             if (queue.round.begun().size() >= MAX_PER_ROUND) {
                 break;
+            } else if (SiteMoves.isDue(image, partition)) {
+                queue.changeSite(move, partition);
+                continue;
             } else if (partition.moving() || partition.isRebuilding()) {
                 continue;
             }
@@ -53,6 +56,18 @@ public final class MoveQueue {
             }
         }
         return queue.round;
+    }
+
+    /** Replaces any move within or to the standby site. After a switch back, voters that have not left yet simply stay. */
+    private void changeSite(QueuedMove move, Partition partition) {
+        if (!SiteMoves.anyInStandbySite(image, partition.replicas())) {
+            begin(partition, partition.replicas(), false);
+        } else if (moving < move.maxConcurrent() || (partition.moving() && Repair.proceeds(image, partition))) {
+            SiteMoves.targets(image, partition, placer).ifPresent(targets -> {
+                begin(partition, targets, true);
+                round.dequeued().add(move.id());
+            });
+        }
     }
 
     /** The entry stays until the factor is reached: a move may be given up, or the factor changed again. */
@@ -83,7 +98,7 @@ public final class MoveQueue {
         boolean copies = !now.containsAll(move.to());
         List<Node> targets = move.to().stream()
                 .flatMap(id -> image.node(id).stream())
-                .filter(Node::takesReplicas)
+                .filter(node -> node.takesReplicas() && !image.sites().isStandby(node))
                 .toList();
         if (!now.equals(Set.copyOf(move.from()))
                 || targets.size() < move.to().size()

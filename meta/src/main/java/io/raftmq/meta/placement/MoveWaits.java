@@ -15,12 +15,14 @@ public final class MoveWaits {
 
     private final MetadataImage image;
     private final NodeReports reports;
+    private final ReplicaCapacity capacity;
     private final CopyRoom room;
 
     public MoveWaits(MetadataImage image, NodeReports reports) {
         this.image = image;
         this.reports = reports;
-        room = new CopyRoom(image, reports);
+        capacity = new ReplicaCapacity(image, reports);
+        room = capacity.room();
     }
 
     public List<String> reasons() {
@@ -32,7 +34,9 @@ public final class MoveWaits {
 
     private Optional<String> reason(Partition partition) {
         QueuedMove queued = image.queuedMoves().get(partition.id());
-        if (partition.moving()) {
+        if (SiteMoves.isDue(image, partition)) {
+            return toActiveSite(partition);
+        } else if (partition.moving()) {
             return obstacles(partition, partition.targets().stream().map(Replica::node))
                     .findFirst();
         } else if (queued == null) {
@@ -41,7 +45,7 @@ public final class MoveWaits {
             return obstacles(partition, queued.to().stream()).findFirst();
         }
         List<Integer> others = image.nodes().values().stream()
-                .filter(node -> node.takesReplicas() && !partition.touches(node.id()))
+                .filter(node -> node.takesReplicas() && !image.sites().isStandby(node) && !partition.touches(node.id()))
                 .map(Node::id)
                 .toList();
         List<String> obstacles = obstacles(partition, others.stream()).toList();
@@ -49,6 +53,23 @@ public final class MoveWaits {
                 image.topic(partition.id().topicUid()).orElseThrow().config().replicationFactor()
                         - partition.replicas().size();
         return others.size() - obstacles.size() < lacking ? obstacles.stream().findFirst() : Optional.empty();
+    }
+
+    private Optional<String> toActiveSite(Partition partition) {
+        if (!Repair.hasMajority(image, partition)) {
+            return Optional.of("it has no majority");
+        }
+        List<Node> nodes = image.nodes().values().stream()
+                .filter(node -> node.takesReplicas() && !image.sites().isStandby(node))
+                .toList();
+        List<String> obstacles = nodes.stream()
+                .flatMap(node -> capacity.isWithinLimit(partition, node)
+                        ? obstacles(partition, Stream.of(node.id()))
+                        : Stream.of("node " + node.id() + " is at its replica limit"))
+                .toList();
+        int factor =
+                image.topic(partition.id().topicUid()).orElseThrow().config().replicationFactor();
+        return nodes.size() - obstacles.size() < factor ? obstacles.stream().findFirst() : Optional.empty();
     }
 
     private Stream<String> obstacles(Partition partition, Stream<Integer> nodes) {

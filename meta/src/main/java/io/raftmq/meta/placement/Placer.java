@@ -1,5 +1,6 @@
 package io.raftmq.meta.placement;
 
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
@@ -16,13 +17,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Chooses nodes for replicas: racks as different as can be, then nodes whose disks have room, of these the ones with the fewest
+ * Chooses nodes of the active site for voters: racks as different as can be, then nodes whose disks have room, of these the ones with the fewest
  * replicas; the preferred leader
  * is the chosen node that is preferred least often so far. Ties are broken by a hash of partition and node, so that
  * partitions of one node have their other replicas all over the cluster. A node at its replica limit is never chosen. Counts as it chooses; one instance serves one
  * decision.
  */
 public final class Placer {
+    private final MetadataImage image;
     private final List<Node> nodes;
     private final NodeReports reports;
     private final ReplicaCapacity capacity;
@@ -36,10 +38,11 @@ public final class Placer {
 
     /** The same, without the nodes of these ids. */
     public Placer(MetadataImage image, NodeReports reports, List<Integer> avoided) {
+        this.image = image;
         this.reports = reports;
         capacity = new ReplicaCapacity(image, reports);
         nodes = image.nodes().values().stream()
-                .filter(node -> node.takesReplicas() && !avoided.contains(node.id()))
+                .filter(node -> node.takesReplicas() && !image.sites().isStandby(node) && !avoided.contains(node.id()))
                 .toList();
         image.partitions().values().forEach(partition -> count(partition.goal()));
     }
@@ -78,6 +81,47 @@ public final class Placer {
             chosen.add(best(id, chosen, fitting));
         }
         chosen.forEach(capacity::add);
+        return withLeaderFirst(id, chosen);
+    }
+
+    /** Chooses all voters of a partition that leaves the other site, beginning with the nodes that have a copy; empty if too few fit. */
+    Optional<List<Replica>> inActiveSite(Partition partition, int wanted) {
+        List<Node> fitting = nodes.stream()
+                .filter(node -> canTake(partition, List.of(), node))
+                .toList();
+        if (fitting.size() < wanted) {
+            return Optional.empty();
+        }
+        List<Node> holders = fitting.stream()
+                .filter(node -> partition.belongsTo(node.peer()))
+                .toList();
+        List<Node> chosen = new ArrayList<>();
+        while (chosen.size() < wanted) {
+            chosen.add(take(partition, chosen, chosen.size() < holders.size() ? holders : fitting));
+        }
+        return Optional.of(withLeaderFirst(partition.id(), chosen));
+    }
+
+    /**
+     * As {@link #inActiveSite}, for at most {@link #alive} voters.
+     *
+     * @throws MetaException with the cause, if too few nodes fit
+     */
+    void reserveInActiveSite(Partition partition, int wanted, String what) {
+        if (inActiveSite(partition, wanted).isEmpty()) {
+            Node unfit = nodes.stream()
+                    .filter(node -> node.alive() && !canTake(partition, List.of(), node))
+                    .findFirst()
+                    .orElseThrow();
+            throw capacity.fits(partition, unfit)
+                    ? new MetaException(
+                            ErrorCode.INVALID_PLACEMENT,
+                            what + ": its copy on node " + unfit.id() + " is corrupt; retry when it has been rebuilt")
+                    : capacity.refusal(what, partition, unfit, "add a node");
+        }
+    }
+
+    private List<Replica> withLeaderFirst(GroupId id, List<Node> chosen) {
         Node leader = chosen.stream()
                 .min(Comparator.comparing((Node node) -> !node.alive())
                         .thenComparingInt(node -> preferred.getOrDefault(node.id(), 0))
@@ -219,6 +263,7 @@ public final class Placer {
     /** A node that has yet to erase a damaged replica takes none before: it could not erase what belongs there. */
     private boolean isEligible(Partition partition, List<Replica> goal, Node node) {
         return node.alive()
+                && !SiteMoves.anyInStandbySite(image, goal) // voters change sites together
                 && node.id() != partition.rebuilding()
                 && goal.stream().noneMatch(replica -> replica.node() == node.id())
                 && !reports.isDamaged(node.id(), partition.id());
@@ -237,7 +282,7 @@ public final class Placer {
     }
 
     /** A node without a rack stands alone. */
-    private static long sameRack(Node node, List<Node> chosen) {
+    static long sameRack(Node node, List<Node> chosen) {
         return node.rack().isEmpty()
                 ? 0
                 : chosen.stream()
@@ -259,7 +304,7 @@ public final class Placer {
         }
     }
 
-    private static long tieBreak(GroupId id, Node node) {
+    static long tieBreak(GroupId id, Node node) {
         long mixed = (id.topicUid() * 31 + id.partition()) * 1_000_003 + node.id();
         mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;

@@ -80,7 +80,8 @@ public final class Rebalancer {
         this.reports = reports;
         capacity = new ReplicaCapacity(image, reports);
         image.nodes().values().stream()
-                .filter(node -> node.takesReplicas() && node.alive())
+                .filter(node ->
+                        node.takesReplicas() && node.alive() && !image.sites().isStandby(node))
                 .forEach(node -> nodes.put(node.id(), node));
         for (Partition partition : image.partitions().values()) {
             Topic topic = image.topic(partition.id().topicUid()).orElseThrow();
@@ -122,6 +123,9 @@ public final class Rebalancer {
         }
         plan.setSkipped(image.partitions().size() - items.size());
         for (Node node : image.nodes().values()) {
+            if (image.sites().isStandby(node)) {
+                continue;
+            }
             plan.addNodes(RebalanceNode.newBuilder()
                     .setNodeId(node.id())
                     .setRack(node.rack())

@@ -36,6 +36,7 @@ public final class ReplicaCapacity {
             partition.replicas().forEach(replica -> nodes.add(replica.node()));
             partition.targets().forEach(replica -> nodes.add(replica.node()));
             partition.learners().forEach(replica -> nodes.add(replica.node()));
+            partition.standbys().forEach(replica -> nodes.add(replica.node()));
             nodes.forEach(node -> placed.merge(node, 1, Integer::sum));
         }
     }

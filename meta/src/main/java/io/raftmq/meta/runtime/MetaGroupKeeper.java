@@ -79,7 +79,11 @@ final class MetaGroupKeeper {
             return null;
         }
         Membership wanted = MetaVoters.wanted(image, committed);
-        MembershipStep step = MembershipPlan.nextStep(committed, wanted.voters(), wanted.learners(), group::isCaughtUp);
+        MembershipStep step = MembershipPlan.nextStep(
+                committed,
+                wanted.voters(),
+                wanted.learners(),
+                peer -> group.isCaughtUp(peer) && group.isReachable(peer));
         CompletableFuture<Void> done = carryOut(step);
         if (done == null) {
             return null;

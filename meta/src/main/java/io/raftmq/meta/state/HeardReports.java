@@ -1,6 +1,7 @@
 package io.raftmq.meta.state;
 
 import io.raftmq.client.wire.proto.DiskUsage;
+import io.raftmq.client.wire.proto.ReplicaSize;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.placement.NodeSpace;
@@ -25,6 +26,7 @@ final class HeardReports {
 
     private final Set<Integer> filling = new HashSet<>();
     private final Map<Integer, Integer> maxReplicas = new HashMap<>();
+    private final Map<Integer, String> sites = new HashMap<>();
     private final Map<Integer, NodeSpace> spaces = new HashMap<>();
     private final Map<Integer, Full> full = new HashMap<>();
 
@@ -56,17 +58,28 @@ final class HeardReports {
             return;
         }
         Map<GroupId, Long> sizes = new HashMap<>();
-        usage.getReplicasList()
-                .forEach(each -> sizes.put(new GroupId(each.getTopicUid(), each.getPartition()), each.getBytes()));
-        spaces.put(node, new NodeSpace(usage.getRoomBytes(), sizes));
+        Set<GroupId> incomplete = new HashSet<>();
+        for (ReplicaSize each : usage.getReplicasList()) {
+            GroupId id = new GroupId(each.getTopicUid(), each.getPartition());
+            sizes.put(id, each.getBytes());
+            if (each.getIncomplete()) {
+                incomplete.add(id);
+            }
+        }
+        spaces.put(node, new NodeSpace(usage.getRoomBytes(), sizes, incomplete));
         if (usage.getBytesToRelease() > 0) {
             full.put(node, new Full(before == null ? now : before.since(), usage.getBytesToRelease()));
         }
     }
 
-    /** A node's replica limit, from its registration or heartbeat; it counts at every feature level. */
-    void declared(int node, int limit) {
+    /** A node's replica limit and site, from its registration or heartbeat; they count at every feature level. */
+    void declared(int node, int limit, String site) {
         maxReplicas.put(node, limit);
+        sites.put(node, site);
+    }
+
+    String declaredSite(int node) {
+        return sites.getOrDefault(node, "");
     }
 
     /** The reports as of {@code now}. */

@@ -18,8 +18,10 @@ import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.placement.Placer;
 import io.raftmq.meta.placement.Rebalancer;
 import io.raftmq.meta.placement.ReplicaCapacity;
+import io.raftmq.meta.placement.SiteMoves;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.MovesQueued;
+import io.raftmq.meta.proto.QueuedMoveValue;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.QueuedMoveValues;
 import io.raftmq.store.GroupId;
@@ -27,7 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Decides about the queue of moves, which a rebalance and a change of the replication factor fill. */
+/** Decides about the queue of moves, which a rebalance, a site switch and a change of the replication factor fill. */
 final class MoveQueueRules {
     private static final int MAX_MOVES = 10_000;
     private static final int MAX_CONCURRENT = 64;
@@ -47,6 +49,7 @@ final class MoveQueueRules {
                 .addAllWaiting(new MoveWaits(image, reports).reasons())
                 .setQueued(image.queuedMoves().size() - (int) begun);
         if (!request.getProgressOnly()) {
+            SiteRules.checkNoSwitch("a rebalance cannot be planned", image);
             new Rebalancer(image, reports).plan(MAX_MOVES, answer);
         }
         return Decision.unchanged(answer.build());
@@ -69,6 +72,8 @@ final class MoveQueueRules {
                     move.getToCount() == move.getFromCount()
                             && Set.copyOf(move.getToList()).size() == move.getToCount(),
                     "a move must lead to as many different nodes as the partition has replicas");
+            SiteRules.checkNoSwitch("a rebalance cannot begin", image);
+            move.getToList().forEach(node -> SiteRules.checkMayVote(node, image));
             GroupId id = new GroupId(move.getTopicUid(), move.getPartition());
             QueuedMove queued = image.queuedMoves().get(id);
             if (image.partitions().containsKey(id) && (queued == null || !queued.isResize())) {
@@ -96,20 +101,38 @@ final class MoveQueueRules {
             if (partition.isOffline()) {
                 continue;
             }
-            if (partition.goal().size() < factor
-                    && !partition.isRebuilding()
-                    && placer.growOrRefuse(partition, factor, refusal).isEmpty()) {
+            boolean lacksNodes = SiteMoves.isDue(image, partition)
+                    ? factor > placer.alive()
+                    : partition.goal().size() < factor
+                            && !partition.isRebuilding()
+                            && placer.growOrRefuse(partition, factor, refusal).isEmpty();
+            if (lacksNodes) {
                 throw new MetaException(
                         ErrorCode.INVALID_PLACEMENT,
                         refusal
                                 + ": too few nodes are alive, not draining and below their replica limit; add nodes, or request fewer replicas");
             }
             if (partition.replicas().size() != factor || partition.moving() || partition.isRebuilding()) {
-                change.addAdded(
-                        QueuedMoveValues.of(new QueuedMove(partition.id(), List.of(), List.of(), RESIZES_AT_A_TIME)));
+                change.addAdded(toFactor(partition));
             }
         }
         return records(change);
+    }
+
+    /** Queues the partitions that have yet to leave the standby site. Cancelling a rebalance leaves these entries alone. */
+    static List<MetaRecord> toActiveSite(MetadataImage image) {
+        MovesQueued.Builder change = MovesQueued.newBuilder();
+        for (Partition partition : image.partitions().values()) {
+            QueuedMove queued = image.queuedMoves().get(partition.id());
+            if ((queued == null || !queued.isResize()) && SiteMoves.isDue(image, partition)) {
+                change.addAdded(toFactor(partition));
+            }
+        }
+        return records(change);
+    }
+
+    private static QueuedMoveValue toFactor(Partition partition) {
+        return QueuedMoveValues.of(new QueuedMove(partition.id(), List.of(), List.of(), RESIZES_AT_A_TIME));
     }
 
     /** Begins the queued moves whose turn it is. */

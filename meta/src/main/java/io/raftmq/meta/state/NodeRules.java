@@ -16,6 +16,7 @@ import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.NodeEndpoints;
 import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.placement.Repair;
+import io.raftmq.meta.placement.Standbys;
 import io.raftmq.meta.proto.FeatureLevelRaised;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.NodeDrainingChanged;
@@ -46,10 +47,13 @@ final class NodeRules {
 
     Decision register(RegisterNodeRequest request, MetadataImage image, LeaderMemory memory, long now) {
         int limit = replicaLimit(request.getNode().getMaxReplicas());
-        Node node = Registration.of(request, image, memory.nodes(), now).withMaxReplicas(recorded(limit, image));
-        memory.reports().declared(node.id(), limit);
+        String site = request.getNode().getSite();
+        SiteAdmission.Admitted admitted = SiteAdmission.register(
+                Registration.of(request, image, memory.nodes(), now), site, image, memory.reports(), supported);
+        Node node = admitted.node().withMaxReplicas(recorded(limit, image));
+        memory.reports().declared(node.id(), limit, site);
         memory.nodes().heard(node.id(), now);
-        List<MetaRecord> records = new ArrayList<>();
+        List<MetaRecord> records = new ArrayList<>(admitted.records());
         records.add(MetaRecord.newBuilder()
                 .setNodeRegistered(NodeRegistered.newBuilder().setNode(NodeValues.of(node)))
                 .build());
@@ -75,7 +79,8 @@ final class NodeRules {
         NodeEndpoints endpoints = request.getRaft().isEmpty()
                 ? node.endpoints()
                 : Registration.endpoints(node, request.getRaft(), request.getListenersList(), image);
-        memory.reports().declared(node.id(), limit);
+        SiteAdmission.Admitted named = SiteAdmission.name(node.withEndpoints(endpoints), request.getSite(), image);
+        memory.reports().declared(node.id(), limit, request.getSite());
         memory.nodes().heard(node.id(), now);
         memory.reports()
                 .heard(
@@ -86,12 +91,11 @@ final class NodeRules {
                         request.getDiskUsedPercent(),
                         now);
         memory.reports().measured(node.id(), request.hasDisk() ? request.getDisk() : null, now);
-        List<MetaRecord> records = new ArrayList<>();
-        if (!endpoints.equals(
-                node.endpoints())) { // it registered before the level was raised; first, as it replaces the whole node
+        List<MetaRecord> records = new ArrayList<>(named.records());
+        if (!named.node().equals(node)) {
+            // It registered before the level was raised; first, as it replaces the whole node
             records.add(MetaRecord.newBuilder()
-                    .setNodeRegistered(
-                            NodeRegistered.newBuilder().setNode(NodeValues.of(node.withEndpoints(endpoints))))
+                    .setNodeRegistered(NodeRegistered.newBuilder().setNode(NodeValues.of(named.node())))
                     .build());
         }
         if (!node.alive()) {
@@ -125,7 +129,10 @@ final class NodeRules {
     Decision drain(DrainNodeRequest request, MetadataImage image, NodeReports reports) {
         Node node = known(image, request.getNodeId());
         boolean draining = !request.getUndo();
-        if (draining) {
+        if (draining && image.sites().isStandby(node)) {
+            SiteRules.checkNoSwitch("node " + node.id() + " cannot be drained", image);
+            Standbys.checkDrain(image, reports, node);
+        } else if (draining) {
             checkThereIsRoom(image, node.id());
             Repair.checkCapacityForDrain(image, reports, node.id());
         }

@@ -16,6 +16,7 @@ import io.raftmq.meta.proto.PartitionReported;
 import io.raftmq.meta.proto.PartitionRestoreChanged;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.NodeValues;
+import io.raftmq.meta.record.SiteValues;
 import io.raftmq.meta.record.TopicValues;
 import io.raftmq.store.GroupId;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ final class PartitionRestoreRules {
         while (targets.size() < wanted) {
             targets.add(Replica.vacancy(targets.size()));
         }
-        return List.of(
+        List<MetaRecord> records = new ArrayList<>(List.of(
                 MetaRecord.newBuilder()
                         .setPartitionReported(PartitionReported.newBuilder()
                                 .setUid(topic.uid())
@@ -94,7 +95,11 @@ final class PartitionRestoreRules {
                                 .addAllVoters(NodeValues.ofAll(voters)))
                         .build(),
                 PartitionRules.targeted(id, targets, Replica.UNKNOWN_NODE).build(),
-                changed(topic, new PartitionRestore(id.partition(), request.getRun(), term), false));
+                changed(topic, new PartitionRestore(id.partition(), request.getRun(), term), false)));
+        if (image.sites().hasStandby()) {
+            records.add(SiteValues.targeted(id, List.of()));
+        }
+        return records;
     }
 
     private static MetaRecord changed(Topic topic, PartitionRestore restore, boolean ended) {

@@ -19,6 +19,7 @@ import io.raftmq.meta.placement.NodeReports;
 import io.raftmq.meta.placement.Rebuild;
 import io.raftmq.meta.placement.Repair;
 import io.raftmq.meta.placement.ReplicaCapacity;
+import io.raftmq.meta.placement.SiteMoves;
 import io.raftmq.meta.placement.Vacancies;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.proto.PartitionReported;
@@ -63,6 +64,11 @@ final class PartitionRules {
         }
         new ReplicaCapacity(image, reports).checkMove(topic.name(), partition, targets);
         boolean cancelled = targets.isEmpty();
+        if (cancelled && SiteMoves.anyInStandbySite(image, partition.replicas())) {
+            throw new MetaException(
+                    ErrorCode.INVALID_PLACEMENT,
+                    "this move leads to the active site and cannot be cancelled; specify the target nodes, or switch back");
+        }
         int wanted =
                 Math.min(topic.config().replicationFactor(), partition.goal().size());
         if (cancelled
@@ -139,6 +145,7 @@ final class PartitionRules {
         Node node = image.node(id)
                 .filter(Node::registered)
                 .orElseThrow(() -> new MetaException(ErrorCode.INVALID_PLACEMENT, "no node " + id + " is registered"));
+        SiteRules.checkMayVote(id, image);
         boolean stays = partition.replicas().contains(node.replica());
         if (!stays && (node.draining() || !node.alive())) {
             throw new MetaException(

@@ -188,7 +188,8 @@ final class TopicRules {
             throw new MetaException(
                     ErrorCode.INVALID_PLACEMENT,
                     asked + " replicas were requested, but only " + Counts.of(placer.alive(), "node is", "nodes are")
-                            + " alive and not draining: request fewer, or start more nodes");
+                            + " alive and not draining" + (image.sites().hasStandby() ? " in the active site" : "")
+                            + ": request fewer, or start more nodes");
         }
         return asked;
     }

@@ -63,6 +63,9 @@ public final class Upkeep {
                     .setMetaGroupChanged(ClusterValues.of(membership))
                     .build());
         }
+        if (image.sites().hasStandby()) {
+            records.addAll(SiteRules.due(Changes.preview(image, records), reports));
+        }
         return records;
     }
 }
