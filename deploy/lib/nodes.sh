@@ -1,6 +1,6 @@
-# The processes of a local cluster (bash; sourced by deploy/cluster after common.sh). Needs SELF, DIR, NODES and BASE_PORT.
+# The processes of a local cluster (bash; sourced by deploy/cluster after common.sh). Needs SELF, DIR, NODES, STANDBY and BASE_PORT.
 #
-# In DIR:  cluster.conf   the number of nodes and the base port
+# In DIR:  cluster.conf   the number of nodes of each site, and the base port
 #          nN.pid         process id of node N, while it is thought to run
 #          nN.log         what node N printed
 #          nN/            node N's configuration (node.properties), data (data/) and last gateway addresses (namesrv, grpc)
@@ -49,6 +49,11 @@ node_settings() {
   for ((n = 1; n <= NODES; n++)); do initial+=${initial:+,}$n@$HOST:$(raft_port "$n"):$(client_port "$n"); done
   echo "# Written by $SELF at each start; to add settings: $SELF start --set key=value"
   echo "node.id=$1"
+  if [ "$1" -gt $((NODES - STANDBY)) ]; then
+    echo "node.site=b"
+  elif [ "$STANDBY" -gt 0 ]; then
+    echo "node.site=a"
+  fi
   echo "data.dir=${DIR//[#]/\\#}/n$1/data"
   [ "$HOST" = 127.0.0.1 ] || echo "listen.host=$HOST"
   echo "client.port=$(client_port "$1")"

@@ -5,6 +5,16 @@ replicas: 3
 # An upgrade that lowers replicas is refused unless this is the new number. Drain the nodes above it first.
 confirmScaleIn: 0
 
+# For a standby site, install one release in each site. See docs/operations/standby-site.md.
+site:
+  name: ""
+  # The id of this release's first node, such as 11 in the second site. It cannot change later.
+  firstId: 1
+  # The other site's nodes, each as ID@HOST:RAFT_PORT:CLIENT_PORT.
+  peers: []
+  # The CIDR ranges from which they connect, for the network policy.
+  peerNetworks: []
+
 # Build the image from container/Dockerfile and push it to your registry.
 image:
   repository: raftmq
@@ -104,7 +114,7 @@ spread:
   hosts: required
   zones: preferred
 
-# Admits only this release's nodes to the Raft port. The other ports stay open.
+# Admits only this release's nodes and site.peerNetworks to the Raft port. The other ports stay open.
 networkPolicy:
   enabled: true
 

@@ -10,6 +10,9 @@ http.hosts: {{ include "raftmq.serviceNames" . | quote }}
 {{- /* A new pod's address is not known in advance. Nodes prove the cluster key instead. */}}
 cluster.join-from: "*"
 rack: {{ get .Values.config "rack" | default "$(POD_ZONE)" | quote }}
+{{- with (.Values.site).name }}
+node.site: {{ quote . }}
+{{- end }}
 grpc.port: {{ ternary .Values.ports.grpc -1 .Values.grpc.enabled }}
 rocketmq.namesrv.port: {{ ternary .Values.ports.namesrv -1 .Values.rocketmq.enabled }}
 rocketmq.broker.port: {{ .Values.ports.broker }}
@@ -54,7 +57,7 @@ listener.external.rocketmq.broker.advertised-port: {{ $.Values.ports.broker }}
 
 {{/* The configuration file. Unlike the environment, it makes a node refuse a misspelled key. */}}
 {{- define "raftmq.configFile" -}}
-{{- $own := concat (include "raftmq.settings" . | fromYaml | keys) (list "node.id" "cluster.initial" "advertised.port") -}}
+{{- $own := concat (include "raftmq.settings" . | fromYaml | keys) (list "node.id" "node.site" "cluster.initial" "advertised.port") -}}
 # From the chart's value "config".
 {{- range $key, $value := omit .Values.config "listen.host" "rack" }}
 {{- if has $key $own }}

@@ -1,7 +1,7 @@
 {{- $name := include "raftmq.name" . }}
 {{- $nodes := list }}
-{{- range $id := untilStep 1 (add1 .Values.replicas | int) 1 }}
-{{- $nodes = append $nodes (printf "%d@%s-%d.%s:%d:%d" $id $name $id (include "raftmq.nodeDomain" $) (int $.Values.ports.raft) (int $.Values.ports.client)) }}
+{{- range $id := include "raftmq.ids" $ | splitList " " }}
+{{- $nodes = append $nodes (printf "%s@%s-%s.%s:%d:%d" $id $name $id (include "raftmq.nodeDomain" $) (int $.Values.ports.raft) (int $.Values.ports.client)) }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap
@@ -11,9 +11,9 @@ metadata:
   labels: {{- include "raftmq.labels" . | nindent 4 }}
 data:
   {{- /*
-  Every node is listed, so a cluster forms only if all volumes are empty. The list is here and not in the pod
+  Every node of both sites is listed, so a cluster forms only if all volumes are empty. The list is here and not in the pod
   template, so that scaling restarts no node.
   */}}
-  cluster.initial: {{ join "," $nodes | quote }}
+  cluster.initial: {{ concat $nodes ((.Values.site).peers | default list) | join "," | quote }}
   node.properties: |
     {{- include "raftmq.configFile" . | nindent 4 }}

@@ -12,9 +12,9 @@
 {{- /* The node ports that cannot be VIP ports. Kubernetes' default range begins at 30000. */}}
 {{- $nodePorts := list (int64 29999) }}
 {{- range $base := omit $external.nodePortBases "routes" }}
-{{- range $index := until (int $.Values.replicas) }}{{ $nodePorts = append $nodePorts (add $base $index 1) }}{{ end }}
+{{- range $id := include "raftmq.ids" $ | splitList " " }}{{ $nodePorts = append $nodePorts (add $base $id) }}{{ end }}
 {{- end }}
-{{- range $id := untilStep 1 (add1 .Values.replicas | int) 1 }}
+{{- range $id := include "raftmq.ids" $ | splitList " " }}
 ---
 apiVersion: v1
 kind: Service

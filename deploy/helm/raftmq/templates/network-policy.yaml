@@ -13,6 +13,9 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{- include "raftmq.nodeLabels" . | nindent 14 }}
+        {{- range (.Values.site).peerNetworks }}
+        - ipBlock: {cidr: {{ quote . }}}
+        {{- end }}
     - ports:
         {{- range $port, $number := omit (include "raftmq.ports" . | fromYaml) "raft" }}
         - port: {{ $number }}

@@ -44,7 +44,7 @@ data: {{- toYaml .data | nindent 2 }}
 {{- if eq $port "client" }}
 {{- $names = concat $names (include "raftmq.serviceNames" $ | splitList ",") (list "localhost") $tls.extraNames }}
 {{- if and $.Values.external.enabled $.Values.external.host }}
-{{- range $id := untilStep 1 (add1 $.Values.replicas | int) 1 }}
+{{- range $id := include "raftmq.ids" $ | splitList " " }}
 {{- $names = append $names ($.Values.external.host | replace "{id}" (toString $id)) }}
 {{- end }}
 {{- end }}

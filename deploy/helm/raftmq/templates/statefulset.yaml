@@ -2,10 +2,11 @@
 {{- if or (gt (len $name) 45) (not (regexMatch "^[a-z][a-z0-9-]*$" $name)) }}
 {{- fail (printf "%s must begin with a letter and have at most 45 letters, digits and hyphens; choose another release name" $name) }}
 {{- end }}
+{{- include "raftmq.checkSite" . }}
 {{- $replicas := int .Values.replicas }}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
 {{- if and (lt $replicas $running) (ne (int .Values.confirmScaleIn) $replicas) }}
-{{- fail (printf "%s has %d nodes and replicas is %d. Drain each node above %d with 'raftmq node drain N', then set confirmScaleIn=%d" $name $running $replicas $replicas $replicas) }}
+{{- fail (printf "%s has %d nodes and replicas is %d. Drain each node above %d with 'raftmq node drain N', then set confirmScaleIn=%d" $name $running $replicas (include "raftmq.lastId" . | int) $replicas) }}
 {{- end }}
 {{- /* A confirmation that stays in the values would confirm the next scale-in too, before its nodes are drained. */}}
 {{- if and .Values.confirmScaleIn (lt (int .Values.confirmScaleIn) $replicas) }}
@@ -25,7 +26,7 @@ spec:
   serviceName: {{ $name }}-nodes
   replicas: {{ $replicas }}
   ordinals:
-    start: 1
+    start: {{ include "raftmq.firstId" . }}
   # No node is ready until others run. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   minReadySeconds: 10

@@ -58,7 +58,7 @@ class ClusterScriptTest {
                 "kill 4",
                 "kill 0",
                 "kill x",
-                "start --nodes 12",
+                "start --nodes 12", "start --standby 7", "start --standby b", "start --standby 1 --set node.site=x",
                 "start --base-port 99999",
                 "status --dir",
                 "start --set novalue",

@@ -51,6 +51,27 @@ class HelmChartIT {
     }
 
     @Test
+    void aSecondSiteHasItsOwnIdsAndListsBothSites() throws Exception {
+        shell = controlPlane.namespace("standby");
+        Files.writeString(shell.directory().resolve("values.yaml"), example("Two sites"));
+        assertThat(run(commands("Install").get(0))).contains("exec raftmq-11");
+        Shell.await("three pods", () -> shell.get("pods").get("items").size() == 3);
+        JsonNode environment = shell.get("pod raftmq-13").at("/spec/containers/0/env");
+        assertThat(LocalPods.named(environment, "RAFTMQ_NODE_SITE").get("value").asText()).isEqualTo("b");
+        assertThat(shell.get("configmap raftmq").at("/data/cluster.initial").asText().split(",", -1))
+                .hasSize(6)
+                .contains(
+                        "1@raftmq-1.raftmq-nodes.mq.svc.cluster.local:9712:9711",
+                        "13@raftmq-13.raftmq-nodes.standby.svc.b.example.com:9712:9711");
+        assertThat(shell.get("networkpolicy raftmq").findValuesAsText("cidr")).containsExactly("10.1.0.0/16");
+        assertThat(shell.attempt(UPGRADE + "--set site.firstId=21").errors()).contains("cannot change; it is 11");
+        assertThat(shell.attempt(UPGRADE + "--set replicas=2").errors()).contains("each node above 12");
+        isRefused("site.firstId=3", "a higher site.firstId");
+        isRefused("site.peers=null", "a cluster of its own");
+        isRefused("auth.existingSecret=", "the first site's cluster key");
+    }
+
+    @Test
     void theTiersKeysOrVolumeAreMounted() throws Exception {
         shell = controlPlane.namespace("tier");
         Files.writeString(shell.directory().resolve("values.yaml"), example("Tiered storage"));
