@@ -57,8 +57,12 @@ class HelmChartIT {
         assertThat(run(commands("Install").get(0))).contains("exec raftmq-11");
         Shell.await("three pods", () -> shell.get("pods").get("items").size() == 3);
         JsonNode environment = shell.get("pod raftmq-13").at("/spec/containers/0/env");
-        assertThat(LocalPods.named(environment, "RAFTMQ_NODE_SITE").get("value").asText()).isEqualTo("b");
-        assertThat(shell.get("configmap raftmq").at("/data/cluster.initial").asText().split(",", -1))
+        assertThat(LocalPods.named(environment, "RAFTMQ_NODE_SITE").get("value").asText())
+                .isEqualTo("b");
+        assertThat(shell.get("configmap raftmq")
+                        .at("/data/cluster.initial")
+                        .asText()
+                        .split(",", -1))
                 .hasSize(6)
                 .contains(
                         "1@raftmq-1.raftmq-nodes.mq.svc.cluster.local:9712:9711",

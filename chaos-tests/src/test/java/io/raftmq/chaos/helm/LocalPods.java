@@ -3,6 +3,7 @@ package io.raftmq.chaos.helm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftmq.chaos.deploy.ClassPathJar;
 import io.raftmq.client.objectstore.FileSystemSize;
 import java.io.File;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -21,12 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.jar.Attributes;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Stands in for the kubelet: runs a pod's command as a local process, with the environment and the volumes of the pod in the API
@@ -71,16 +67,7 @@ final class LocalPods implements AutoCloseable {
     LocalPods(Shell kubectl, String hostsFile) throws IOException {
         this.kubectl = kubectl;
         hosts = Files.writeString(kubectl.directory().resolve("hosts"), hostsFile);
-        lib = Files.createDirectory(kubectl.directory().resolve("lib"));
-        Manifest manifest = new Manifest();
-        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes()
-                .put(
-                        Attributes.Name.CLASS_PATH,
-                        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-                                .map(entry -> Path.of(entry).toUri().toString())
-                                .collect(Collectors.joining(" ")));
-        new JarOutputStream(Files.newOutputStream(lib.resolve("classes.jar")), manifest).close();
+        lib = ClassPathJar.in(kubectl.directory().resolve("lib"));
     }
 
     /** Starts the first pod whose name has this prefix, once a controller has created it. */
