@@ -125,7 +125,7 @@ final class TierPressure {
     }
 
     /** A standby's disk frees nothing in the active site. */
-    private static boolean mayAsk(int node, Partition partition, MetadataImage image) {
+    static boolean mayAsk(int node, Partition partition, MetadataImage image) {
         return image.isStandby(node)
                 ? partition.replicas().stream().anyMatch(voter -> voter.node() == node)
                 : partition.touches(node);
