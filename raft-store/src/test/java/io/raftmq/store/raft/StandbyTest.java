@@ -93,6 +93,8 @@ class StandbyTest {
     }
 
     private void startActive() {
+        active.store().toleratePauses(60_000); // a new term would forget what a stopped standby acknowledged
+
         active.store().otherSite(Set.of(standby.self));
         active.start(GROUP, Set.of(active.self));
     }

@@ -197,6 +197,9 @@ public final class DiskPressure implements AutoCloseable {
                         .setTopicUid(each.getKey().topicUid())
                         .setPartition(each.getKey().partition())
                         .setBytes(each.getValue())
+                        .setIncomplete(store.group(each.getKey())
+                                .filter(group -> !group.isComplete())
+                                .isPresent())
                         .build())
                 .toList();
     }

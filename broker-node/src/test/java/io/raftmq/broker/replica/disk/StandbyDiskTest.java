@@ -1,18 +1,18 @@
 package io.raftmq.broker.replica.disk;
-import io.raftmq.broker.replica.host.DiskWatch;
-import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.store.StoreStats;
-import io.raftmq.store.PeerAddress;
-import io.raftmq.store.GroupId;
-import io.raftmq.meta.model.Sites;
-import io.raftmq.meta.model.MetadataImage;
-import io.raftmq.meta.model.Endpoint;
-import io.raftmq.meta.model.Directory;
-import io.raftmq.meta.model.Partition;
-import io.raftmq.meta.model.Node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.replica.host.DiskWatch;
+import io.raftmq.meta.model.Directory;
+import io.raftmq.meta.model.Endpoint;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Node;
+import io.raftmq.meta.model.Partition;
+import io.raftmq.meta.model.Sites;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.PeerAddress;
+import io.raftmq.store.StoreStats;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,8 @@ class StandbyDiskTest {
     private static final GroupId ID = new GroupId(1, 0);
     private static final Node ACTIVE = node(1, "a");
     private static final Node STANDBY = node(2, "b");
-    private static final Partition PARTITION = Partition.placed(ID, List.of(ACTIVE.replica())).withStandbys(List.of(STANDBY.replica()));
+    private static final Partition PARTITION =
+            Partition.placed(ID, List.of(ACTIVE.replica())).withStandbys(List.of(STANDBY.replica()));
 
     @Test
     void aboveTheTrimThresholdOnlyACompleteCopyContinuesAndOnlyUpToTheReserve() {
@@ -41,10 +42,14 @@ class StandbyDiskTest {
         DiskWatch disk = new DiskWatch(
                 new DiskWatch.DiskSpace() {
                     @Override
-                    public long totalBytes() { return 100 * GIB; }
+                    public long totalBytes() {
+                        return 100 * GIB;
+                    }
 
                     @Override
-                    public long usableBytes() { return 14 * GIB; }
+                    public long usableBytes() {
+                        return 14 * GIB;
+                    }
                 },
                 new BrokerConfig.Storage(GIB, -1, 4 * GIB, true, 85, 92),
                 () -> new StoreStats(1, 1, 0, 86 * GIB, 86 * GIB, 0, 12 * GIB, 0, 0, 0, 0),
@@ -62,7 +67,17 @@ class StandbyDiskTest {
 
     private static MetadataImage image() {
         MetadataImage none = MetadataImage.EMPTY;
-        return new MetadataImage(none.cluster().withSites(new Sites("a", "b", false)), none.nodes().with(1, ACTIVE).with(2, STANDBY), none.incarnations(), none.topics(), none.topicUids(),
-            none.partitions().with(ID, PARTITION), none.groups(), none.assignments(), none.groupSettings(), none.quotas(), none.users());
+        return new MetadataImage(
+                none.cluster().withSites(new Sites("a", "b", false)),
+                none.nodes().with(1, ACTIVE).with(2, STANDBY),
+                none.incarnations(),
+                none.topics(),
+                none.topicUids(),
+                none.partitions().with(ID, PARTITION),
+                none.groups(),
+                none.assignments(),
+                none.groupSettings(),
+                none.quotas(),
+                none.users());
     }
 }

@@ -48,12 +48,17 @@ class FailureDetectorTest {
         assertThat(detector.isSuspect(A)).isFalse();
     }
 
-    @Test void aPeerInTheOtherSiteMayBeSilentForLonger() {
-detector.onUp(A, 0);
-for (long now = 100; now <= 3_400; now += 100) { assertThat(detector.judge(A, now, 3_000)).isEmpty(); }
-assertThat(detector.judge(A, 3_500, 3_000)).containsExactly(new Change(A, true)); }
+    @Test
+    void aPeerInTheOtherSiteMayBeSilentForLonger() {
+        detector.onUp(A, 0);
+        for (long now = 100; now <= 3_400; now += 100) {
+            assertThat(detector.judge(A, now, 3_000)).isEmpty();
+        }
+        assertThat(detector.judge(A, 3_500, 3_000)).containsExactly(new Change(A, true));
+    }
 
-@Test void givesAWatchedPeerTheUsualTimeToBeHeard() {
+    @Test
+    void givesAWatchedPeerTheUsualTimeToBeHeard() {
         detector.watch(A, 100);
         assertThat(judgeRegularly(100, 500)).isEmpty();
         assertThat(detector.judge(A, 600)).containsExactly(new Change(A, true));
