@@ -645,6 +645,7 @@
                 <systemPropertyVariables>
                   <acl.accounts>15000</acl.accounts>
                   <log.crashes>200000</log.crashes>
+                  <sites.histories>5000</sites.histories>
                   <log.damages>10000</log.damages>
                   <state.damages>2000</state.damages>
                   <state.steps>10000</state.steps>
