@@ -44,7 +44,7 @@ final class PromotionCalls implements AutoCloseable {
     /** Starts it on the first bootstrap node that is in the site. */
     Attempt start(PromoteSiteRequest request) throws InterruptedException {
         long start = System.nanoTime();
-        while (true) {
+        for (int round = 1; ; round++) {
             List<RequestException> failures = new ArrayList<>();
             for (String address : options.bootstrap()) {
                 Endpoint node = Endpoint.parse(address);
@@ -61,7 +61,8 @@ final class PromotionCalls implements AutoCloseable {
                     failures,
                     Comparator.comparing((RequestException e) -> e.code() == FailureCode.NOT_READY)
                             .thenComparing(e -> e.retry() == ErrorCode.Retry.NEVER));
-            if (failure.retry() == ErrorCode.Retry.NEVER || isOver(start)) {
+            boolean settled = round > 1 || failures.stream().allMatch(e -> e.retry() == ErrorCode.Retry.NEVER);
+            if ((settled && failure.retry() == ErrorCode.Retry.NEVER) || isOver(start)) {
                 throw failure.toPublic();
             }
             Thread.sleep(POLL_MS);

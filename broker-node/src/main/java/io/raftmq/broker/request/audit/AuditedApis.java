@@ -73,6 +73,7 @@ final class AuditedApis {
                             + image.topic((Long) value).map(Topic::name).orElse("with uid " + value));
                 case "group", "target" -> parts.add("group " + value);
                 case "partition" -> parts.add("partition " + value);
+                case "site" -> parts.add("site " + value);
                 case "node_id" -> parts.add("node " + value);
                 default -> {}
             }

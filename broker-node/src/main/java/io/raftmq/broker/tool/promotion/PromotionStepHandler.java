@@ -82,7 +82,8 @@ final class PromotionStepHandler implements ApiHandler<PromotionStepRequest>, Au
     private Set<Endpoint> mustBeSilent(PromotionStepRequest request) {
         Set<Endpoint> addresses = new LinkedHashSet<>();
         for (Node node : self.access().image().nodes().values()) {
-            if (node.registered() && !self.survives(node, request.getLostNodesList())) {
+            // An old image may lack the sites. The second check then gets the addresses from the plan.
+            if (node.registered() && !node.site().isEmpty() && !self.survives(node, request.getLostNodesList())) {
                 addresses.add(node.client());
                 addresses.add(node.raft());
             }

@@ -89,16 +89,23 @@ final class SiteNodes implements Coordinator.Network, AutoCloseable {
      */
     List<Integer> find() {
         add(self.address(), ask(self.id(), self.address(), step(PromotionStep.PROMOTION_CHECK)));
-        List<Integer> silent = new ArrayList<>();
+        SortedMap<Integer, Endpoint> silent = new TreeMap<>();
         for (Node node : self.access().image().nodes().values()) {
             if (node.id() != self.id()
                     && node.registered()
                     && self.survives(node, template.getLostNodesList())
                     && !tryAdd(node.client())) {
-                silent.add(node.id());
+                silent.put(node.id(), node.client());
             }
         }
-        return silent;
+        // Only its coordinator can tell whether a lease is still in use.
+        for (PromotionStepResponse check : List.copyOf(checks.values())) {
+            Endpoint address = check.getHolder() == 0 ? null : silent.remove(check.getHolderNode());
+            if (address != null) {
+                add(address, ask(check.getHolderNode(), address, step(PromotionStep.PROMOTION_CHECK)));
+            }
+        }
+        return List.copyOf(silent.keySet());
     }
 
     private boolean tryAdd(Endpoint address) {
@@ -153,8 +160,7 @@ final class SiteNodes implements Coordinator.Network, AutoCloseable {
         requireNoFailure(node, state);
         if (state.getHolder() != template.getAttempt()) {
             leased.remove(node);
-            throw new RecoveryException(
-                    busy(state.getHolderNode()) + ". If that node is dead, name it in --lost-nodes");
+            throw new RecoveryException(busy(state.getHolderNode()));
         }
         return state.getPhase();
     }
