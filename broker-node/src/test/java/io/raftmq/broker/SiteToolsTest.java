@@ -55,7 +55,10 @@ class SiteToolsTest {
             ok("produce --topic orders first");
             sites.awaitCopied();
             withBothSites();
-Nodes.await("the standby has applied an entry", () -> cluster.node(2).view().partitions().all().stream().anyMatch(copy -> copy.status().groupTimeMs() > 0));
+            Nodes.await(
+                    "the standby has applied an entry",
+                    () -> cluster.node(2).view().partitions().all().stream()
+                            .anyMatch(copy -> copy.status().groupTimeMs() > 0));
 
             sites.stopSite(SiteCluster.A);
             via = 2;

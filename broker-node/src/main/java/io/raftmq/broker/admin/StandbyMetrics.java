@@ -4,7 +4,7 @@ import static io.raftmq.broker.admin.Meters.LED_HERE;
 
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.raftmq.broker.monitor.stats.NodeStats;
-import io.raftmq.client.doctor.SiteStatus;
+import io.raftmq.client.wire.BestCopy;
 import io.raftmq.client.wire.proto.StandbyCopy;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.GroupId;
@@ -20,8 +20,7 @@ final class StandbyMetrics {
         Map<GroupId, StandbyCopy> best = new HashMap<>();
         self.report().getStandbyCopiesList().stream()
                 .filter(StandbyCopy::hasLagBytes)
-                .forEach(copy ->
-                        best.merge(new GroupId(copy.getTopicUid(), copy.getPartition()), copy, SiteStatus::better));
+                .forEach(copy -> best.merge(new GroupId(copy.getTopicUid(), copy.getPartition()), copy, BestCopy::of));
         Map<Labels, Collection<StandbyCopy>> row = Map.of(Labels.EMPTY, best.values());
         to.gauge(
                 "raftmq_standby_lag_seconds",

@@ -1,5 +1,6 @@
 package io.raftmq.client.doctor;
 
+import io.raftmq.client.wire.BestCopy;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.PartitionInfo;
@@ -28,11 +29,6 @@ import org.jspecify.annotations.Nullable;
 public record SiteStatus(
         String active, String standby, String switchingFrom, List<Site> sites, Copy metadata, List<Copy> partitions) {
     private static final long MAX_LAG_MS = 60_000;
-
-    private static final Comparator<StandbyCopy> BEST_LAST = Comparator.comparing(StandbyCopy::getComplete)
-            .thenComparing(StandbyCopy::hasLagBytes)
-            .thenComparingLong(copy -> -copy.getLagBytes())
-            .thenComparingLong(StandbyCopy::getLastEntryMs);
 
     public record Site(String name, boolean active, List<Integer> nodes, List<Integer> unreachable) {}
 
@@ -109,11 +105,6 @@ public record SiteStatus(
                 copies);
     }
 
-    /** Of one partition's copies, the one with the most data. */
-    public static StandbyCopy better(StandbyCopy a, StandbyCopy b) {
-        return BEST_LAST.compare(a, b) >= 0 ? a : b;
-    }
-
     /** The metadata and the partitions that should have a copy: first those without a complete one, then by falling lag. */
     public List<Copy> worstFirst() {
         return wanted().sorted(Comparator.comparing((Copy copy) -> copy.state() == State.COMPLETE)
@@ -188,7 +179,7 @@ public record SiteStatus(
                                 .mergeFrom(b)
                                 .setComplete(a.getComplete() && b.getComplete())
                                 .build()));
-        StandbyCopy copy = byNode.values().stream().reduce(SiteStatus::better).orElse(null);
+        StandbyCopy copy = byNode.values().stream().reduce(BestCopy::of).orElse(null);
         if (copy == null) {
             return new Copy(topic, partition.getPartition(), otherwise, null, null, null, null);
         }
