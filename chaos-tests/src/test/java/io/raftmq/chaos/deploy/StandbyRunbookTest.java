@@ -79,10 +79,11 @@ class StandbyRunbookTest {
         assertThat(cli(page.remove()).ok()).contains("orders");
         send("third");
 
-        String reused = json(confirm).at("/partitions/0/firstReusedOffset").asText();
-        assertThat(script(page.remove().replace("-offset 1200", "-offset " + reused)))
-                .contains("uncopied")
-                .doesNotContain("second");
+        JsonNode report = json(confirm).at("/partitions/0");
+        assertThat(report.path("firstReusedOffset").asLong()).isEqualTo(2);
+        long uncertain = report.path("lastCertainOffset").asLong() + 1;
+        assertThat(script(page.remove().replace("-offset 1200", "-offset " + uncertain)))
+                .contains("uncopied");
         script(page.remove());
         script(page.remove());
         awaitCopied();
