@@ -51,7 +51,7 @@ public final class Broker implements AutoCloseable {
         status = "\"namesrv\":\"" + EXTERNAL + "\"";
     }
 
-    private Broker(Path scripts, String name, int nodes, String... settings) {
+    private Broker(Path scripts, String name, int nodes, int standby, String... settings) {
         this.scripts = scripts;
         dir = WORK.resolve(name);
         if (Files.exists(dir.resolve("cluster.conf"))) {
@@ -71,6 +71,9 @@ public final class Broker implements AutoCloseable {
         if (!scripts.equals(DEPLOY)) {
             // A release sees how full the host's disk really is.
             start.addAll(List.of("--set", "disk.trim.percent=99", "--set", "disk.refuse.percent=100"));
+        }
+        if (standby > 0) {
+            start.addAll(List.of("--standby", "" + standby));
         }
         if (FORCED_LOOPS != null) {
             start.addAll(List.of("--set", SEVERAL_LOOPS));
@@ -98,12 +101,17 @@ public final class Broker implements AutoCloseable {
 
     /** A RaftMQ cluster for one test class, with settings as KEY=VALUE. */
     public static Broker start(String name, int nodes, String... settings) {
-        return new Broker(DEPLOY, name, nodes, settings);
+        return new Broker(DEPLOY, name, nodes, 0, settings);
     }
 
     /** The same, with the scripts and jars in a release's deploy directory. */
     public static Broker startRelease(Path deploy, String name, int nodes, String... settings) {
-        return new Broker(deploy, name, nodes, settings);
+        return new Broker(deploy, name, nodes, 0, settings);
+    }
+
+    /** A cluster whose first nodes are the active site a, and whose last are the standby site b. */
+    public static Broker startSites(String name, int active, int standby, String... settings) {
+        return new Broker(DEPLOY, name, active, standby, settings);
     }
 
     /** Nodes that start from now on run today's jars. */
@@ -163,6 +171,17 @@ public final class Broker implements AutoCloseable {
     /** Runs the raftmq command and returns its output. */
     public String raftmq(String... arguments) {
         return run("raftmq", List.of("--bootstrap", bootstrap()), List.of(arguments));
+    }
+
+    /** Runs raftmq recover on a stopped node. */
+    public void recover(int node, String... options) {
+        run(
+                "raftmq",
+                List.of(
+                        "recover",
+                        "--config",
+                        dir.resolve("n" + node + "/node.properties").toString()),
+                List.of(options));
     }
 
     @Override

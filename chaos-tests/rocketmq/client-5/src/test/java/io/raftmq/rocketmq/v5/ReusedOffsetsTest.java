@@ -1,0 +1,109 @@
+package io.raftmq.rocketmq.v5;
+
+import static io.raftmq.rocketmq.Clients.await;
+import static io.raftmq.rocketmq.Clients.bodies;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftmq.rocketmq.Broker;
+import io.raftmq.rocketmq.Clients;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.rocketmq.client.ClientConfig;
+import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.protocol.heartbeat.MessageModel;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Consumers keep running while a standby site takes over without the last messages that they have read. */
+@Tag("faults")
+@Isolated
+class ReusedOffsetsTest {
+    private static final String TOPIC = "orders";
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void runningConsumersGetTheNewMessagesAtOffsetsThatTheyHadPassed() throws Exception {
+        assumeTrue(Broker.isRaftMq());
+        try (Broker broker = Broker.startSites("reused", 1, 1, "rocketmq.drain-time=0s");
+                Clients clients = new Clients(broker)) {
+            broker.raftmq("topic", "create", TOPIC, "--partitions", "1");
+            await(
+                    "the standby copy",
+                    () -> broker.raftmq("site", "status", "--json")
+                            .matches("(?s).*\"topic\": ?\"orders\"[^}]*\"complete\".*"));
+            broker.cluster("stop", "2");
+            produce(broker, "lost-0", "lost-1");
+
+            DefaultMQPushConsumer clustering = quick(clients.pushConsumer("billing", TOPIC, "*"));
+            DefaultMQPushConsumer broadcasting = quick(clients.pushConsumer("caches", TOPIC, "*"));
+            broadcasting.setMessageModel(MessageModel.BROADCASTING);
+            DefaultLitePullConsumer lite =
+                    quick(clients.add(new DefaultLitePullConsumer("reports"), DefaultLitePullConsumer::shutdown));
+            lite.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+            lite.subscribe(TOPIC, "*");
+            lite.start();
+            List<MessageExt> billed = Clients.collect(clustering);
+            List<MessageExt> cached = Clients.collect(broadcasting);
+            List<MessageExt> polled = new ArrayList<>();
+            await("the messages that will be lost", () -> {
+                polled.addAll(lite.poll(20));
+                return List.of(billed, cached, polled).stream()
+                        .allMatch(each -> bodies(each).containsAll(List.of("lost-0", "lost-1")));
+            });
+
+            // They must not pull before the queue has grown past their positions again.
+            var queues = lite.assignment();
+            clustering.suspend();
+            broadcasting.suspend();
+            lite.pause(queues);
+            broker.cluster("kill", "1");
+            broker.recover(2, "--lost-nodes", "1", "--confirm");
+            broker.cluster("restart", "2");
+            produce(broker, "new-0", "new-1", "new-2");
+
+            var api = clustering
+                    .getDefaultMQPushConsumerImpl()
+                    .getmQClientFactory()
+                    .getMQClientAPIImpl();
+            String address = broker.values("namesrv").get(1);
+            await("a refused send-back of a lost message", () -> {
+                try {
+                    api.consumerSendMessageBack(address, "raftmq", billed.get(0), "billing", 0, 30_000, 16);
+                } catch (MQBrokerException refused) {
+                    return refused.getErrorMessage().contains("another message");
+                }
+                throw new AssertionError("the new message at its offset was sent back");
+            });
+
+            clustering.resume();
+            broadcasting.resume();
+            lite.resume(queues);
+            List<String> expected = List.of("new-0", "new-1", "new-2");
+            await("the clustering consumer", () -> bodies(billed).containsAll(expected));
+            await("the broadcasting consumer", () -> bodies(cached).containsAll(expected));
+            await("the lite pull consumer", () -> {
+                polled.addAll(lite.poll(20));
+                return bodies(polled).containsAll(expected);
+            });
+        }
+    }
+
+    /** Native messages have no unique key, so only their offsets identify them. */
+    private static void produce(Broker broker, String... bodies) throws Exception {
+        Path file = Files.write(broker.directory().resolve("bodies"), List.of(bodies));
+        broker.raftmq("produce", "--topic", TOPIC, "--file", file.toString());
+    }
+
+    private static <C extends ClientConfig> C quick(C client) {
+        client.setPollNameServerInterval(500);
+        client.setHeartbeatBrokerInterval(500);
+        return client;
+    }
+}
