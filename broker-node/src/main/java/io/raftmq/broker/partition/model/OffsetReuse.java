@@ -1,7 +1,5 @@
 package io.raftmq.broker.partition.model;
 
-import java.util.concurrent.TimeUnit;
-
 /**
  * Where the last recovery cut a partition's history.
  *
@@ -11,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record OffsetReuse(long firstOffset, long raftIndex, long sinceMs) {
     public static final OffsetReuse NONE = new OffsetReuse(0, 0, 0);
-    public static final long RECENT_MS = TimeUnit.HOURS.toMillis(24);
+    public static final long RECENT_MS = 24 * 3_600_000L;
 
     /** Whether clients may still come with positions in the lost history. */
     public boolean isRecent(long nowMs) {
