@@ -24,6 +24,7 @@ import io.raftmq.client.wire.proto.RaftmqForward;
 import io.raftmq.client.wire.proto.RaftmqGateway;
 import io.raftmq.client.wire.proto.RaftmqHeld;
 import io.raftmq.client.wire.proto.RaftmqModes;
+import io.raftmq.client.wire.proto.RaftmqPromotion;
 import io.raftmq.client.wire.proto.RaftmqRecovery;
 import io.raftmq.client.wire.proto.RaftmqRefusals;
 import io.raftmq.client.wire.proto.RaftmqRetry;
@@ -71,6 +72,7 @@ final class ProtobufSamples {
                         RaftmqRetry.getDescriptor(),
                         RaftmqScrub.getDescriptor(),
                         RaftmqRecovery.getDescriptor(),
+                        RaftmqPromotion.getDescriptor(),
                         RaftmqForward.getDescriptor(),
                         RaftmqGateway.getDescriptor(),
                         RaftmqStats.getDescriptor(),
