@@ -18,6 +18,22 @@ empty_cluster() { logged "$DEPLOY_DIR/cluster" "$@" --dir "$empty_dir" --base-po
 loops_port() { echo $((base_port + (${1#loops-} == 1 ? 300 : 600))); }
 loops_cluster() { logged "$DEPLOY_DIR/cluster" "${@:2}" --dir "$PEERS_HOME/$1" --base-port "$(loops_port "$1")"; }
 
+# One program runs the cluster sites and its relays.
+sites_pid=
+start_sites() {
+  logged exec_suite "$BENCH_DIR/src/sites/TwoSites.java" "$PEERS_HOME/sites" &
+  sites_pid=$!
+  until [ -s "$PEERS_HOME/sites/addresses" ]; do
+    kill -0 "$sites_pid" 2>/dev/null || return 1
+    sleep 0.3
+  done
+}
+stop_sites() {
+  if [ -n "$sites_pid" ] && kill "$sites_pid" 2>/dev/null; then wait "$sites_pid" || true; fi
+  sites_pid=
+  rm -rf "${PEERS_HOME:?}/sites"
+}
+
 # usage: start BROKER SUITE. Wipes what an earlier run left behind first.
 start() {
   stop "$1" >/dev/null 2>&1 || true
@@ -37,6 +53,7 @@ start() {
     raftmq/*) cluster start ;;
     baseline/*) baseline_cluster start ;;
     loops-*) loops_cluster "$1" start --set "node.loops=${1#loops-}" ;;
+    sites/*) start_sites ;;
     kafka/*) logged "$BENCH_DIR/peers/kafka/start.sh" async ;;
     rocketmq/gateway | rocketmq-sync/*) logged "$BENCH_DIR/peers/rocketmq/start.sh" controller-fsync ;;
     rocketmq/grpc) logged "$BENCH_DIR/peers/rocketmq/start.sh" controller-fsync && logged "$BENCH_DIR/peers/rocketmq/start-proxy.sh" ;;
@@ -51,6 +68,7 @@ stop() {
       [ ! -d "$empty_dir" ] || empty_cluster wipe
       cluster wipe
       ;;
+    sites) stop_sites ;;
     baseline) baseline_cluster wipe ;;
     loops-*) loops_cluster "$1" wipe ;;
     *) logged "$BENCH_DIR/peers/${1%-sync}/stop.sh" wipe ;;

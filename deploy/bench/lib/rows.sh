@@ -9,6 +9,7 @@ rows_in() {
     classic) echo classic-sends classic-transactions classic-timed classic-push classic-orderly classic-retries ;;
     grpc) echo grpc-transactions grpc-push ;;
     tier) echo tier-off tier-bulk tier-local tier-archive ;;
+    site) echo site-{,producers-}{near,far,cut} ;;
     loops) echo entries classic-entries ;;
     *) echo "$1" ;;
   esac
@@ -25,6 +26,7 @@ clusters_for() {
     classic-sends | classic-transactions | classic-timed | classic-push | classic-orderly | classic-retries | grpc-transactions)
       echo raftmq rocketmq-sync
       ;;
+    site-near | site-far | site-cut | site-producers-near | site-producers-far | site-producers-cut) echo sites ;;
     entries | classic-entries) echo loops-1 loops-16 ;;
     *) return 1 ;;
   esac
@@ -43,7 +45,7 @@ declare -A rows_of=()
 # usage: select_rows ROW_OR_SET,... BROKER...
 select_rows() {
   local name row able cluster key taken selected=" ${*:2} "
-  [[ $selected != *" raftmq "* ]] || selected+="loops-1 loops-16 "
+  [[ $selected != *" raftmq "* ]] || selected+="loops-1 loops-16 sites "
   [[ $1 =~ ^[a-z-]+(,[a-z-]+)*$ ]] || fail "--rows must be names separated by commas, not '$1'" 2
   for name in ${1//,/ }; do
     taken=
@@ -72,7 +74,7 @@ drivers_of_rows() {
     case $key in
       *.grpc) echo rocketmq grpc ;;
       *.classic | rocketmq*) echo rocketmq ;;
-      loops-*) echo raftmq ;;
+      loops-* | sites.*) echo raftmq ;;
       *) echo "${key%.*}" ;;
     esac
   done

@@ -11,6 +11,7 @@ run_workloads() {
   alternate rocketmq
   alternate rocketmq-sync
   alternate loops-1 loops-16
+  alternate sites
 }
 
 # Starts and warms up those of these clusters that have rows, one after another, runs their rounds in rotation, and stops them.
@@ -65,7 +66,7 @@ start_and_warm_up() {
 
 # usage: become_generator CLUSTER.CLIENT WARM_UP_SECONDS &
 become_generator() {
-  local cluster=${1%.*} target settings=()
+  local cluster=${1%.*} target control settings=()
   # Only a load generator that hangs reaches this.
   local limit=$((${#rows_of[@]} * (600 + ${RAFTMQ_BENCH_WARM_S:-100} + rounds * 16 * (turn_seconds + 20))))
   if [[ $cluster == loops-* ]]; then
@@ -78,6 +79,10 @@ become_generator() {
     rocketmq*.own) target=rocketmq settings=(batch=32 large=batch=500 single=batch=1) ;;
     rocketmq*.classic) target=rocketmq ;;
     rocketmq*.grpc) target=proxy ;;
+    sites.own)
+      read -r RAFTMQ_BENCH_BOOTSTRAP control <"$PEERS_HOME/sites/addresses"
+      RAFTMQ_BENCH_DIR=$PEERS_HOME/sites target=raftmq settings=("sites=$control")
+      ;;
     baseline.own) target=baseline ;;
     *.own) target=raftmq settings+=("http=$(bootstrap_of $((base_port + 20)))") ;;
     *.classic) target=gateway && find_gateways ;;

@@ -40,7 +40,9 @@ final class Producers {
         Bench.shape(parts, producers.size);
         try {
             producers.connect(driver, topic);
+            Standby.beforeSends();
             producers.measure(topic);
+            Standby.afterSends();
         } finally {
             producers.close();
         }

@@ -37,6 +37,12 @@ final class Rows {
             case "tier-bulk" -> List.of("mode=load", "label=bulk to a tiered topic", "readBack=1", "tiered=1");
             case "tier-local" -> List.of("mode=first-read", "label=reading a local backlog", "count=" + 20 * backlog);
             case "tier-archive" -> List.of("mode=first-read", "label=reading an archived backlog", "count=" + 20 * backlog, "tiered=1");
+            case "site-near" -> List.of("mode=load", "label=bulk, undelayed standby", "readBack=1", "link=near");
+            case "site-far" -> List.of("mode=load", "label=bulk, standby 50 ms away", "readBack=1", "link=far");
+            case "site-cut" -> List.of("mode=load", "label=bulk, standby cut off", "readBack=1", "link=cut");
+            case "site-producers-near" -> List.of("mode=producers", "label=separate producers, undelayed standby", "link=near");
+            case "site-producers-far" -> List.of("mode=producers", "label=separate producers, standby 50 ms away", "link=far");
+            case "site-producers-cut" -> List.of("mode=producers", "label=separate producers, standby cut off", "link=cut");
             case "entries" -> List.of("mode=producers", "label=batching of separate producers");
             case "classic-entries" -> List.of("mode=flow", CLASSIC + "batching", "keyed=1", "readBack=1");
             case "classic-sends" -> List.of("mode=flow", CLASSIC + "plain sends", "keyed=1", "readBack=1");

@@ -42,6 +42,7 @@ final class Goals {
         goals.producers();
         goals.consumers();
         goals.tier();
+        goals.sites();
         goals.throughput();
         goals.latency("1,000");
         goals.latency("5,000");
@@ -65,7 +66,7 @@ final class Goals {
 
     /** A measurement of RaftMQ that failed has not counted its messages, so "none" cannot be said then. */
     private void mishaps(List<JsonNode> runs) {
-        List<JsonNode> ours = Stream.of(RAFTMQ, "loops-1", "loops-16").flatMap(cluster -> runsOf(cluster, runs)).toList();
+        List<JsonNode> ours = Stream.of(RAFTMQ, "loops-1", "loops-16", "sites").flatMap(cluster -> runsOf(cluster, runs)).toList();
         if (!ours.isEmpty()) {
             long lost = ours.stream().mapToLong(Goals::failedOrLost).sum();
             boolean unknown = lost == 0 && ours.stream().anyMatch(Goals::failed);
@@ -133,6 +134,15 @@ final class Goals {
         atLeast(0.8, "tiered bulk, until acknowledged: rate against untiered", Workload.TIER_BULK.ours("sentPerS").over(untiered));
         atLeast(0.8, "tiered bulk, until uploaded: rate against untiered", Workload.TIER_BULK.ours(RATE).over(untiered));
         atLeast(0.5, "reading the archive: rate against a local backlog's", Workload.TIER_ARCHIVE.ours(RATE).over(Workload.TIER_LOCAL.ours(RATE)));
+    }
+
+    private void sites() {
+        for (String load : List.of("bulk, ", "separate producers, ")) {
+            Reading undelayed = new Workload(load + "undelayed standby").of("sites", RATE);
+            for (String link : List.of("standby 50 ms away", "standby cut off")) {
+                atLeast(0.9, load + link + ": rate against undelayed", new Workload(load + link).of("sites", RATE).over(undelayed));
+            }
+        }
     }
 
     private void throughput() {

@@ -22,6 +22,9 @@ public final class Report {
             new Figure("firstPassPerS", "first deliveries a second", true),
             new Figure("msgPerEntry", "messages per Raft entry", true),
             new Figure("storeReadRatio", "bytes read from the object store per byte of the bodies", false),
+            new Figure("standbyLagMs", "the standby's lag when the sends end, ms", false),
+            new Figure("standbyLagMB", "... in MB", false),
+            new Figure("standbyCatchUpS", "until the standby has caught up, s", false),
             new Figure("firstPerS", "the first reader alone: messages a second", true),
             new Figure("firstCpuSPerM", "the first reader alone: CPU seconds of all servers a million", false),
             new Figure("firstCompilingS", "... CPU seconds of servers and client that went to compilers meanwhile", false),
@@ -81,6 +84,7 @@ public final class Report {
             new Figure("diskWriteMs", "ms that the disk took for a write, on average", false));
 
     private static final Map<String, String> DURABILITY = Map.of(
+            "sites", "RaftMQ with three active nodes and a standby node, all behind relays; acknowledged after an fsync on two active nodes",
             "baseline", "another build of RaftMQ, with its own client",
             "rocketmq-sync", "controller mode with SYNC_FLUSH: acknowledged after an fsync on the master and an append on one slave",
             "pipe", "no broker: bytes written round and round in three files (where all are kept: appended), acknowledged when synced on a majority; what the machine allows",

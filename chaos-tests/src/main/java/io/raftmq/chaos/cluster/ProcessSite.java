@@ -1,12 +1,19 @@
 package io.raftmq.chaos.cluster;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftmq.chaos.network.Network;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** One site of a process cluster. Faults of the link to the other site need a {@link ProcessCluster#networked} cluster. */
 public record ProcessSite(ProcessCluster cluster, String name, List<Integer> nodes) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
     /** Call it before the start. The site of node 1 begins as the active one. */
     public static ProcessSite assign(ProcessCluster cluster, String name, Integer... nodes) {
         List.of(nodes).forEach(node -> cluster.layout().assignSite(node, name));
@@ -47,6 +54,40 @@ public record ProcessSite(ProcessCluster cluster, String name, List<Integer> nod
         for (NodeLayout node : layouts()) {
             network().open(node.id(), node.clientPort());
             network().open(node.id(), node.raftPort());
+        }
+    }
+
+    /** Waits until this site has applied what the other has applied now, in every Raft group. All nodes must be running. */
+    public void awaitCopyOf(ProcessSite active) {
+        Map<String, Long> missing = active.appliedIndexes();
+        Deadline.await(
+                TIMEOUT,
+                () -> {
+                    Map<String, Long> copied = appliedIndexes();
+                    missing.keySet().retainAll(active.appliedIndexes().keySet()); // a topic may have been deleted
+                    missing.entrySet().removeIf(group -> copied.getOrDefault(group.getKey(), -1L) >= group.getValue());
+                    return missing.isEmpty();
+                },
+                () -> "site " + name + " to apply " + missing + "; it is at " + appliedIndexes());
+    }
+
+    /** The highest of each group. */
+    private Map<String, Long> appliedIndexes() {
+        Map<String, Long> indexes = new TreeMap<>();
+        for (NodeLayout node : layouts()) {
+            Deadline.await(TIMEOUT, () -> addAppliedIndexes(node, indexes), () -> "the status of node " + node.id());
+        }
+        return indexes;
+    }
+
+    private static boolean addAppliedIndexes(NodeLayout node, Map<String, Long> indexes) {
+        try {
+            String status = Health.get(node, "/status");
+            indexes.merge("metadata", JSON.readTree(status).at("/metadata/index").asLong(), Math::max);
+            NodeReplicas.parse(status).running().forEach(replica -> indexes.merge(replica.group(), replica.applied(), Math::max));
+            return true;
+        } catch (IOException unreachable) {
+            return false;
         }
     }
 

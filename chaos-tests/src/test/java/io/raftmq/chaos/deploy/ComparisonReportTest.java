@@ -31,7 +31,7 @@ class ComparisonReportTest {
     /** The workloads and RaftMQ's driver, too: no module builds them, and they must keep up with the client. */
     @BeforeAll
     static void compile() throws Exception {
-        BenchBuild.of(classes, "report", "core", "pipe", "raftmq");
+        BenchBuild.of(classes, "report", "core", "pipe", "raftmq", "sites");
     }
 
     @Test
@@ -166,6 +166,19 @@ class ComparisonReportTest {
                         "until acknowledged: rate against untiered | at least 0.80 | 0.90 | reached |",
                         "until uploaded: rate against untiered | at least 0.80 | 0.70 | **missed** |",
                         "a local backlog's | at least 0.50 | 0.60 | reached |");
+    }
+
+    @Test
+    void aDelayedOrCutStandbyIsComparedWithAnUndelayedOne() throws Exception {
+        result("sites", 1, "bulk, undelayed standby", "\"msgPerS\":100");
+        result("sites", 1, "bulk, standby 50 ms away", "\"msgPerS\":95,\"standbyLagMs\":120");
+        result("sites", 1, "bulk, standby cut off", "\"msgPerS\":80");
+
+        assertThat(report(0))
+                .contains(
+                        "50 ms away: rate against undelayed | at least 0.90 | 0.95 | reached |",
+                        "cut off: rate against undelayed | at least 0.90 | 0.80 | **missed** |",
+                        "the standby's lag when the sends end, ms | 120 |");
     }
 
     private void gateway(String peer, int sends, int deliveries, String memory) {

@@ -40,9 +40,14 @@ public final class Runbook {
                 lines.stream().filter(line -> line.startsWith(start)).toList();
         assertThat(matching).as("the page's commands that start with: " + start).hasSize(1);
         Stream<String> words = Stream.of(matching.get(0).split(" +")).map(word -> replaced.getOrDefault(word, word));
+        return raftmq(Stream.concat(words, Stream.of(more)));
+    }
+
+    /** Runs any command line. */
+    public static Result raftmq(Stream<String> arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int exit = RaftMqCli.run(out, err, Stream.concat(words, Stream.of(more)).toArray(String[]::new));
+        int exit = RaftMqCli.run(out, err, arguments.toArray(String[]::new));
         return new Result(exit, out.toString(UTF_8), err.toString(UTF_8));
     }
 }

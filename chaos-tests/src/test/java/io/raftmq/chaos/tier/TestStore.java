@@ -24,6 +24,10 @@ public abstract class TestStore implements Closeable {
                 : new Directory(dir);
     }
 
+    public static TestStore directory(Path dir) throws IOException {
+        return new Directory(dir);
+    }
+
     /** The node settings, as KEY=VALUE. */
     public abstract List<String> settings();
 
