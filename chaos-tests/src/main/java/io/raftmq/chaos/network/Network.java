@@ -13,6 +13,7 @@ public final class Network implements AutoCloseable {
     private final Links links;
     private final Source source;
     private final List<Relay> relays = new ArrayList<>();
+    private volatile boolean identifying = true;
 
     public Network(int nodes, Source source) {
         this.links = new Links(nodes);
@@ -36,7 +37,7 @@ public final class Network implements AutoCloseable {
 
     /** Opens the way to a port of a node that listens at 127.0.0.1. */
     public void open(int node, int port) {
-        open(node, port, source);
+        open(node, port, (from, to) -> identifying ? source.of(from, to) : Links.CLIENTS);
     }
 
     /** The same for a port that no node connects to. That saves the search for each connection's owner, which is slow. */
@@ -52,6 +53,11 @@ public final class Network implements AutoCloseable {
                 links,
                 owners,
                 Network::addressOf));
+    }
+
+    /** While this is off, new connections count as the clients'. The search for their owners can starve nodes that are starting. */
+    public void identifyNodes(boolean on) {
+        identifying = on;
     }
 
     /** Closes a node's relays, which accept connections even while it is down. They can be opened again. */

@@ -1,4 +1,5 @@
 package io.raftmq.chaos.soak;
+import io.raftmq.chaos.network.Network;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -81,7 +82,8 @@ class PromotionIT {
     private final PromotedState state = new PromotedState();
     private final Set<String> consumed = ConcurrentHashMap.newKeySet();
     private ProcessCluster cluster;
-    private ProcessSite a;
+    private Network network;
+private ProcessSite a;
     private ProcessSite b;
 
     @Test
@@ -92,13 +94,15 @@ class PromotionIT {
             cluster = nodes;
             a = ProcessSite.assign(cluster, "a", 1, 2, 3);
             b = ProcessSite.assign(cluster, "b", 4, 5);
-            a.link(b, LATENCY, Links.UNLIMITED);
+            network = cluster.network().orElseThrow();
+network.identifyNodes(false);
             step("starting");
             cluster.start();
             Map<Integer, Long> copied = loadUnderFaults(store);
 
             step("site a is lost");
-            a.destroy();
+            network.identifyNodes(false);
+a.destroy();
             Instant disaster = Instant.now();
             JsonNode plan = JSON.readTree(site("promote", "b", "--json").ok());
             assertThat(plan.required("state").asText()).isEqualTo("planned");
@@ -125,6 +129,7 @@ class PromotionIT {
         Map<String, String> settings = new HashMap<>(Round.settings(List.of()));
         store.settings().stream().map(each -> each.split("=", 2)).forEach(each -> settings.put(each[0], each[1]));
         settings.put("retention.check", "1s");
+        settings.put("cluster.join-from", "127.0.0.1"); // the source of connections that the relays do not identify
         return settings;
     }
 
@@ -146,7 +151,11 @@ class PromotionIT {
                 killed.forEach(cluster::launch);
                 cluster.awaitReady();
 
-                step("waiting for the copies");
+                step("resetting all connections, and delaying the link");
+network.identifyNodes(true);
+network.healAndReset();
+a.link(b, LATENCY, Links.UNLIMITED);
+awaitSends();
                 Map<Integer, Long> copied = lastAcknowledged();
                 awaitCopy(a, b);
                 new TierProbe(client.admin(), httpAddresses(cluster.layout().nodes()), store).awaitArchived(PromotedState.ARCHIVED);
@@ -158,7 +167,7 @@ class PromotionIT {
                 awaitSends();
                 a.cut(b);
                 // A relay takes a connection for a client's if it cannot find its owner.
-                b.nodes().forEach(node -> cluster.network().orElseThrow().links().part(Links.CLIENTS, node));
+                b.nodes().forEach(node -> network.links().part(Links.CLIENTS, node));
                 state.writeUncopied(client);
                 awaitSends();
                 return copied;
@@ -222,10 +231,11 @@ class PromotionIT {
 
     private void returnOldSite(RaftMqClient client) throws Exception {
         List<String> stored = bodies(client);
-        step("site a returns with its data");
-        a.reconnect();
-        a.nodes().forEach(cluster::launch);
-        a.nodes().forEach(node -> assertThat(cluster.process(node).awaitExit(TIMEOUT)).isEqualTo(FENCED));
+        int old = anyOf(a);
+step("node " + old + " returns with its data");
+a.reconnect();
+cluster.launch(old);
+assertThat(cluster.process(old).awaitExit(TIMEOUT)).isEqualTo(FENCED);
 
         step("site a returns empty");
         a.nodes().forEach(cluster::wipe);
