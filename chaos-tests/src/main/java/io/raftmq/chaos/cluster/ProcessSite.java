@@ -83,8 +83,11 @@ public record ProcessSite(ProcessCluster cluster, String name, List<Integer> nod
     private static boolean addAppliedIndexes(NodeLayout node, Map<String, Long> indexes) {
         try {
             String status = Health.get(node, "/status");
-            indexes.merge("metadata", JSON.readTree(status).at("/metadata/index").asLong(), Math::max);
-            NodeReplicas.parse(status).running().forEach(replica -> indexes.merge(replica.group(), replica.applied(), Math::max));
+            indexes.merge(
+                    "metadata", JSON.readTree(status).at("/metadata/index").asLong(), Math::max);
+            NodeReplicas.parse(status)
+                    .running()
+                    .forEach(replica -> indexes.merge(replica.group(), replica.applied(), Math::max));
             return true;
         } catch (IOException unreachable) {
             return false;

@@ -59,7 +59,8 @@ public final class SocketOwners implements Source {
 
     private static Optional<String> inodeOf(Path table, String local, String remote) throws IOException {
         List<String> lines = Files.readAllLines(table);
-        return lines.stream().filter(line -> line.contains(local))
+        return lines.stream()
+                .filter(line -> line.contains(local))
                 .map(line -> line.strip().split("\\s+"))
                 .filter(field -> field.length > INODE && field[LOCAL].equals(local) && field[REMOTE].equals(remote))
                 .map(field -> field[INODE])

@@ -1,5 +1,9 @@
 package io.raftmq.chaos.soak;
 
+import static io.raftmq.chaos.tier.TierProbe.TIMEOUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.tier.TierProbe;
@@ -37,9 +41,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import static io.raftmq.chaos.tier.TierProbe.TIMEOUT;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** State other than plain messages: written in the active site, and checked in the promoted one. Each topic has one partition. */
 final class PromotedState {
@@ -51,7 +52,8 @@ final class PromotedState {
     private static final String WORKERS = "workers";
     private static final TopicPartition JOB_QUEUE = new TopicPartition(JOBS, 0);
     private static final List<String> JOB_NAMES = List.of("done", "rejected", "retried");
-    private static final List<String> HISTORY = IntStream.range(0, 50).mapToObj(i -> i + " archived".repeat(100)).toList();
+    private static final List<String> HISTORY =
+            IntStream.range(0, 50).mapToObj(i -> i + " archived".repeat(100)).toList();
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration LEASE = Duration.ofSeconds(10);
 
@@ -68,13 +70,25 @@ final class PromotedState {
         Admin admin = client.admin();
         Stream.of(JOBS, TIMERS, PAYMENTS).forEach(topic -> admin.createTopic(topic, 1, TopicSettings.defaults()));
         admin.createTopic(ARCHIVED, 1, TierProbe.ARCHIVE_AT_ONCE);
-        admin.alterGroup(WORKERS, GroupSettings.unchanged().withRetry(RetryPolicy.fixed(POLL)).withMaxAttempts(1_000));
-        Stream.iterate(Instant.now().truncatedTo(ChronoUnit.SECONDS), due -> due.plus(TIMER_STEP)).limit(TIMER_COUNT).forEach(timers::add);
+        admin.alterGroup(
+                WORKERS,
+                GroupSettings.unchanged().withRetry(RetryPolicy.fixed(POLL)).withMaxAttempts(1_000));
+        Stream.iterate(Instant.now().truncatedTo(ChronoUnit.SECONDS), due -> due.plus(TIMER_STEP))
+                .limit(TIMER_COUNT)
+                .forEach(timers::add);
         try (Producer producer = client.producer();
                 PullConsumer reader = reader(client);
-                TransactionProducer undecided = client.transactionProducer(payments(), check -> TransactionDecision.UNKNOWN)) {
-            producer.sendBatch(HISTORY.stream().map(body -> Message.builder(ARCHIVED).body(body).build()).toList());
-            producer.sendBatch(timers.stream().map(due -> Message.builder(TIMERS).body(due.toString()).deliverAt(due).build()).toList());
+                TransactionProducer undecided =
+                        client.transactionProducer(payments(), check -> TransactionDecision.UNKNOWN)) {
+            producer.sendBatch(HISTORY.stream()
+                    .map(body -> Message.builder(ARCHIVED).body(body).build())
+                    .toList());
+            producer.sendBatch(timers.stream()
+                    .map(due -> Message.builder(TIMERS)
+                            .body(due.toString())
+                            .deliverAt(due)
+                            .build())
+                    .toList());
             JOB_NAMES.forEach(name -> producer.send(job(name)));
             reader.commit(Map.of(JOB_QUEUE, 2L));
             for (String outcome : List.of("COMMIT", "ROLLBACK")) {
@@ -99,7 +113,8 @@ final class PromotedState {
                 .singleElement()
                 .satisfies(row -> {
                     assertThat(row.required("lastCertainOffset").asLong()).isEqualTo(lostJob.offset() - 1);
-                    assertThat(row.required("certainTimeMs").asLong()).isBetween(1L, lostJob.storeTime().toEpochMilli());
+                    assertThat(row.required("certainTimeMs").asLong())
+                            .isBetween(1L, lostJob.storeTime().toEpochMilli());
                 });
         checkDedupeKeys(client);
         checkGroups(client);
@@ -142,10 +157,14 @@ final class PromotedState {
 
     private void checkDedupeKeys(RaftMqClient client) {
         try (Producer producer = client.producer()) {
-            assertThat(producer.send(job("rejected")).offset()).as("the original's offset").isOne();
+            assertThat(producer.send(job("rejected")).offset())
+                    .as("the original's offset")
+                    .isOne();
             assertThat(producer.send(job("lost")).offset()).isEqualTo(lostJob.offset());
         }
-        assertThat(read(client, JOBS)).map(MessageView::bodyAsString).containsExactly("done", "rejected", "retried", "lost");
+        assertThat(read(client, JOBS))
+                .map(MessageView::bodyAsString)
+                .containsExactly("done", "rejected", "retried", "lost");
     }
 
     private static void checkGroups(RaftMqClient client) {
@@ -156,37 +175,53 @@ final class PromotedState {
             Deadline.await(
                     TIMEOUT,
                     () -> {
-                        worker.receive(10, LEASE, POLL).forEach(job -> attempts.putIfAbsent(job.bodyAsString(), job.attempt()));
+                        worker.receive(10, LEASE, POLL)
+                                .forEach(job -> attempts.putIfAbsent(job.bodyAsString(), job.attempt()));
                         return attempts.keySet().containsAll(List.of("retried", "lost"));
                     },
                     () -> "the retry and the new job, after " + attempts);
         }
         assertThat(attempts).containsOnlyKeys("retried", "lost");
         assertThat(attempts.get("retried")).isGreaterThan(1);
-        assertThat(client.admin().countDeadLetters(WORKERS, DeadLetterFilter.all())).isOne();
+        assertThat(client.admin().countDeadLetters(WORKERS, DeadLetterFilter.all()))
+                .isOne();
     }
 
     private static void checkTransactions(RaftMqClient client) {
         assertThat(read(client, PAYMENTS)).isEmpty();
         assertThat(client.admin().openTransactions(PAYMENTS, "", 10)).hasSize(2);
-        try (TransactionProducer checker = client.transactionProducer(payments(), check -> TransactionDecision.valueOf(new String(check.message().body(), UTF_8)))) {
-            Deadline.await(TIMEOUT, () -> client.admin().openTransactions(PAYMENTS, "", 10).isEmpty(), () -> "the transaction checks");
+        try (TransactionProducer checker = client.transactionProducer(
+                payments(),
+                check -> TransactionDecision.valueOf(new String(check.message().body(), UTF_8)))) {
+            Deadline.await(
+                    TIMEOUT,
+                    () -> client.admin().openTransactions(PAYMENTS, "", 10).isEmpty(),
+                    () -> "the transaction checks");
         }
         assertThat(read(client, PAYMENTS)).map(MessageView::bodyAsString).containsExactly("COMMIT");
     }
 
     private void checkTimers(RaftMqClient client, Instant disaster) {
-        List<Instant> expected = timers.stream().filter(due -> !due.isAfter(disaster.plus(TIMER_STEP))).toList();
+        List<Instant> expected = timers.stream()
+                .filter(due -> !due.isAfter(disaster.plus(TIMER_STEP)))
+                .toList();
         assertThat(expected).anyMatch(disaster::isBefore);
-        Deadline.await(TIMEOUT, () -> fired(client).containsAll(expected), () -> "the timers " + expected + ", after " + fired(client));
-        List<Instant> pending = client.admin().timers(new TopicPartition(TIMERS, 0), null, TIMER_COUNT).stream().map(PendingTimer::deliverAt).toList();
+        Deadline.await(
+                TIMEOUT,
+                () -> fired(client).containsAll(expected),
+                () -> "the timers " + expected + ", after " + fired(client));
+        List<Instant> pending = client.admin().timers(new TopicPartition(TIMERS, 0), null, TIMER_COUNT).stream()
+                .map(PendingTimer::deliverAt)
+                .toList();
         List<Instant> fired = fired(client);
         assertThat(fired).doesNotHaveDuplicates().allMatch(Instant.now().plus(TIMER_STEP)::isAfter, "not early");
         assertThat(Stream.concat(fired.stream(), pending.stream())).hasSameElementsAs(timers);
     }
 
     private static List<Instant> fired(RaftMqClient client) {
-        return read(client, TIMERS).stream().map(timer -> Instant.parse(timer.bodyAsString())).toList();
+        return read(client, TIMERS).stream()
+                .map(timer -> Instant.parse(timer.bodyAsString()))
+                .toList();
     }
 
     private static List<MessageView> read(RaftMqClient client, String topic) {
@@ -200,17 +235,26 @@ final class PromotedState {
     }
 
     private static PullConsumer reader(RaftMqClient client) {
-        PullConsumer reader = client.pullConsumer(PullConsumerOptions.builder().group("readers").build());
+        PullConsumer reader = client.pullConsumer(
+                PullConsumerOptions.builder().group("readers").build());
         reader.assign(List.of(JOB_QUEUE));
         return reader;
     }
 
     private static SimpleConsumer worker(RaftMqClient client) {
-        return client.simpleConsumer(SimpleConsumerOptions.builder(WORKERS).subscribe(JOBS).startFrom(StartFrom.earliest()).build());
+        return client.simpleConsumer(SimpleConsumerOptions.builder(WORKERS)
+                .subscribe(JOBS)
+                .startFrom(StartFrom.earliest())
+                .build());
     }
 
     private static TransactionProducerOptions payments() {
         Duration interval = Duration.ofSeconds(1);
-        return TransactionProducerOptions.builder(PAYMENTS).topic(PAYMENTS).firstCheck(interval).checkInterval(interval).maxCheckInterval(interval).build();
+        return TransactionProducerOptions.builder(PAYMENTS)
+                .topic(PAYMENTS)
+                .firstCheck(interval)
+                .checkInterval(interval)
+                .maxCheckInterval(interval)
+                .build();
     }
 }

@@ -1,11 +1,14 @@
 package io.raftmq.chaos.soak;
-import io.raftmq.chaos.network.Network;
+
+import static io.raftmq.chaos.tier.TierProbe.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftmq.chaos.checker.Anomaly;
 import io.raftmq.chaos.checker.PromotionChecker;
 import io.raftmq.chaos.cluster.Deadline;
+import io.raftmq.chaos.cluster.Health;
 import io.raftmq.chaos.cluster.NodeLayout;
 import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.chaos.cluster.ProcessSite;
@@ -15,6 +18,7 @@ import io.raftmq.chaos.history.Send;
 import io.raftmq.chaos.history.Sends;
 import io.raftmq.chaos.history.Stamp;
 import io.raftmq.chaos.network.Links;
+import io.raftmq.chaos.network.Network;
 import io.raftmq.chaos.scenario.Runbook;
 import io.raftmq.chaos.scenario.Runbook.Result;
 import io.raftmq.chaos.tier.TestStore;
@@ -54,8 +58,6 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import static io.raftmq.chaos.tier.TierProbe.TIMEOUT;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The active site is lost after a series of faults, and returns as the standby. See docs/testing-sites.md. */
 @ExtendWith(SharedClassArchive.class)
@@ -83,7 +85,7 @@ class PromotionIT {
     private final Set<String> consumed = ConcurrentHashMap.newKeySet();
     private ProcessCluster cluster;
     private Network network;
-private ProcessSite a;
+    private ProcessSite a;
     private ProcessSite b;
 
     @Test
@@ -95,14 +97,14 @@ private ProcessSite a;
             a = ProcessSite.assign(cluster, "a", 1, 2, 3);
             b = ProcessSite.assign(cluster, "b", 4, 5);
             network = cluster.network().orElseThrow();
-network.identifyNodes(false);
+            network.identifyNodes(false);
             step("starting");
-            cluster.start();
+            startNodes();
             Map<Integer, Long> copied = loadUnderFaults(store);
 
             step("site a is lost");
             network.identifyNodes(false);
-a.destroy();
+            a.destroy();
             Instant disaster = Instant.now();
             JsonNode plan = JSON.readTree(site("promote", "b", "--json").ok());
             assertThat(plan.required("state").asText()).isEqualTo("planned");
@@ -110,7 +112,15 @@ a.destroy();
 
             step("checking " + report);
             try (RaftMqClient client = RaftMqClient.connect(cluster.bootstrap())) {
-                LogDrain.read(client, TOPIC, PARTITIONS, message -> history.read(DRAIN, Stamp.parse(message.properties().get(Stamp.PROPERTY)), message.partition(), message.offset()));
+                LogDrain.read(
+                        client,
+                        TOPIC,
+                        PARTITIONS,
+                        message -> history.read(
+                                DRAIN,
+                                Stamp.parse(message.properties().get(Stamp.PROPERTY)),
+                                message.partition(),
+                                message.offset()));
                 checkLoss(plan, copied);
                 checkLoss(report, copied);
                 checkReusedOffsets(client, report);
@@ -133,12 +143,27 @@ a.destroy();
         return settings;
     }
 
+    /** Five JVMs on a busy machine can need longer than the cluster allows a node. */
+    private void startNodes() {
+        List<NodeLayout> nodes = cluster.layout().nodes();
+        nodes.forEach(node -> cluster.launch(node.id()));
+        for (NodeLayout node : nodes) {
+            var process = cluster.process(node.id());
+            Deadline.await(
+                    TIMEOUT.multipliedBy(2),
+                    () -> !process.alive() || Health.ready(node),
+                    () -> "node " + node.id() + " ready; its log:\n" + process.logTail());
+        }
+        cluster.awaitReady();
+    }
+
     /** Returns an offset of each partition that the standby is known to have applied. */
     private Map<Integer, Long> loadUnderFaults(TestStore store) throws Exception {
         try (RaftMqClient client = RaftMqClient.connect(a.bootstrap())) {
             step("writing");
             Topics.create(client, TOPIC, PARTITIONS);
-            client.admin().alterGroup(GROUP, GroupSettings.unchanged().withRetry(RetryPolicy.fixed(Duration.ofMillis(500))));
+            client.admin()
+                    .alterGroup(GROUP, GroupSettings.unchanged().withRetry(RetryPolicy.fixed(Duration.ofMillis(500))));
             state.write(client);
             try (PushConsumer consumer = consume(client);
                     LogSenders load = new LogSenders(client, TOPIC, PARTITIONS, history, 2, 25)) {
@@ -148,17 +173,19 @@ a.destroy();
                 step("killing nodes " + killed);
                 cluster.killAtOnce(killed);
                 awaitSends();
-                killed.forEach(cluster::launch);
-                cluster.awaitReady();
+                load.stop(); // it would slow down the starts
+                startNodes();
+                load.start();
 
                 step("resetting all connections, and delaying the link");
-network.identifyNodes(true);
-network.healAndReset();
-a.link(b, LATENCY, Links.UNLIMITED);
-awaitSends();
+                network.identifyNodes(true);
+                network.healAndReset();
+                a.link(b, LATENCY, Links.UNLIMITED);
+                awaitSends();
                 Map<Integer, Long> copied = lastAcknowledged();
                 awaitCopy(a, b);
-                new TierProbe(client.admin(), httpAddresses(cluster.layout().nodes()), store).awaitArchived(PromotedState.ARCHIVED);
+                new TierProbe(client.admin(), httpAddresses(cluster.layout().nodes()), store)
+                        .awaitArchived(PromotedState.ARCHIVED);
                 Result early = site("promote", "b", "--confirm");
                 assertThat(early.exit()).as("while site a answers: %s", early).isEqualTo(REFUSED);
 
@@ -183,7 +210,9 @@ awaitSends();
         CompletableFuture<Result> first = CompletableFuture.supplyAsync(() -> site("promote", "b", "--confirm"));
         Deadline.await(
                 TIMEOUT,
-                () -> first.isDone() || Stream.of("prepared", "started", "1.done").anyMatch(stage -> Files.exists(data.resolve("recovery." + stage))),
+                () -> first.isDone()
+                        || Stream.of("prepared", "started", "1.done")
+                                .anyMatch(stage -> Files.exists(data.resolve("recovery." + stage))),
                 () -> "a plan in " + data);
         cluster.kill(victim);
         cluster.launch(victim);
@@ -208,9 +237,12 @@ awaitSends();
     private void checkLoss(JsonNode report, Map<Integer, Long> copied) {
         Map<Integer, Long> certain = offsets(report, "lastCertainOffset");
         assertThat(report.findValuesAsText("outcome")).containsOnly("uncertain");
-        copied.forEach((partition, offset) -> assertThat(certain.get(partition)).as("the reported point of partition %d", partition).isGreaterThanOrEqualTo(offset));
+        copied.forEach((partition, offset) -> assertThat(certain.get(partition))
+                .as("the reported point of partition %d", partition)
+                .isGreaterThanOrEqualTo(offset));
         assertThat(PromotionChecker.check(history.events(), DRAIN, certain)).hasToString("no anomalies");
-        assertThat(PromotionChecker.check(history.events(), DRAIN, offsets(report, "firstReusedOffset")).count(Anomaly.Kind.LOST))
+        assertThat(PromotionChecker.check(history.events(), DRAIN, offsets(report, "firstReusedOffset"))
+                        .count(Anomaly.Kind.LOST))
                 .as("had the report promised one message more than each partition kept")
                 .isEqualTo(PARTITIONS);
     }
@@ -219,34 +251,43 @@ awaitSends();
     private void checkReusedOffsets(RaftMqClient client, JsonNode report) throws Exception {
         try (Producer producer = client.producer()) {
             offsets(report, "firstReusedOffset").forEach((partition, offset) -> {
-                Message message = Message.builder(TOPIC).partition(partition).body("new in " + partition).build();
+                Message message = Message.builder(TOPIC)
+                        .partition(partition)
+                        .body("new in " + partition)
+                        .build();
                 assertThat(producer.send(message).offset()).isEqualTo(offset);
             });
         }
         List<String> stored = bodies(client);
         try (PushConsumer consumer = consume(client)) {
-            TierProbe.awaitNone("messages that the group lacks", () -> stored.stream().filter(body -> !consumed.contains(body)).toList());
+            TierProbe.awaitNone(
+                    "messages that the group lacks",
+                    () -> stored.stream()
+                            .filter(body -> !consumed.contains(body))
+                            .toList());
         }
     }
 
     private void returnOldSite(RaftMqClient client) throws Exception {
         List<String> stored = bodies(client);
         int old = anyOf(a);
-step("node " + old + " returns with its data");
-a.reconnect();
-cluster.launch(old);
-assertThat(cluster.process(old).awaitExit(TIMEOUT)).isEqualTo(FENCED);
+        step("node " + old + " returns with its data");
+        a.reconnect();
+        cluster.launch(old);
+        assertThat(cluster.process(old).awaitExit(TIMEOUT)).isEqualTo(FENCED);
 
         step("site a returns empty");
         a.nodes().forEach(cluster::wipe);
-        cluster.start();
+        startNodes();
         awaitCopy(b, a);
 
         step("switching back");
         site("switch", "a", "--yes").ok();
-        TierProbe.awaitNone("partitions that site a does not serve", () -> Topics.partitions(client, TOPIC).stream()
-                .filter(partition -> !Set.copyOf(partition.replicas()).equals(Set.copyOf(a.nodes())))
-                .toList());
+        TierProbe.awaitNone(
+                "partitions that site a does not serve",
+                () -> Topics.partitions(client, TOPIC).stream()
+                        .filter(partition -> !Set.copyOf(partition.replicas()).equals(Set.copyOf(a.nodes())))
+                        .toList());
         assertThat(bodies(client)).isEqualTo(stored);
     }
 
@@ -255,17 +296,26 @@ assertThat(cluster.process(old).awaitExit(TIMEOUT)).isEqualTo(FENCED);
         TierProbe.awaitNone("incomplete copies", () -> {
             JsonNode status = JSON.readTree(site("status", "--json").ok());
             assertThat(status.required("activeSite").asText()).isEqualTo(active.name());
-            return status.required("incomplete").asInt() + status.required("unknown").asInt() == 0 ? List.of() : List.of(status);
+            return status.required("incomplete").asInt()
+                                    + status.required("unknown").asInt()
+                            == 0
+                    ? List.of()
+                    : List.of(status);
         });
     }
 
     /** Waits until each partition has acknowledged several sends that begin after this call. */
     private void awaitSends() throws Exception {
         long since = history.now();
-        TierProbe.awaitNone("partitions without new sends", () -> IntStream.range(0, PARTITIONS)
-                .filter(partition -> acknowledged().filter(send -> send.partition() == partition && send.invoked() > since).count() < 40)
-                .boxed()
-                .toList());
+        TierProbe.awaitNone(
+                "partitions without new sends",
+                () -> IntStream.range(0, PARTITIONS)
+                        .filter(partition -> acknowledged()
+                                        .filter(send -> send.partition() == partition && send.invoked() > since)
+                                        .count()
+                                < 40)
+                        .boxed()
+                        .toList());
     }
 
     private Map<Integer, Long> lastAcknowledged() {
@@ -278,7 +328,10 @@ assertThat(cluster.process(old).awaitExit(TIMEOUT)).isEqualTo(FENCED);
 
     private PushConsumer consume(RaftMqClient client) {
         PushConsumer consumer = client.pushConsumer(
-                PushConsumerOptions.builder(GROUP).subscribe(TOPIC).startFrom(StartFrom.earliest()).build(),
+                PushConsumerOptions.builder(GROUP)
+                        .subscribe(TOPIC)
+                        .startFrom(StartFrom.earliest())
+                        .build(),
                 message -> {
                     consumed.add(message.bodyAsString());
                     return ConsumeResult.SUCCESS;
@@ -296,11 +349,15 @@ assertThat(cluster.process(old).awaitExit(TIMEOUT)).isEqualTo(FENCED);
     private static Map<Integer, Long> offsets(JsonNode report, String field) {
         return report.required("partitions").findParents("topic").stream()
                 .filter(row -> row.get("topic").asText().equals(TOPIC))
-                .collect(Collectors.toMap(row -> row.required("partition").asInt(), row -> row.required(field).asLong()));
+                .collect(Collectors.toMap(
+                        row -> row.required("partition").asInt(),
+                        row -> row.required(field).asLong()));
     }
 
     private static List<String> httpAddresses(List<NodeLayout> nodes) {
-        return nodes.stream().map(node -> NodeLayout.HOST + ":" + node.httpPort()).toList();
+        return nodes.stream()
+                .map(node -> NodeLayout.HOST + ":" + node.httpPort())
+                .toList();
     }
 
     private int anyOf(ProcessSite site) {
@@ -308,7 +365,8 @@ assertThat(cluster.process(old).awaitExit(TIMEOUT)).isEqualTo(FENCED);
     }
 
     private Result site(String... arguments) {
-        return Runbook.raftmq(Stream.concat(Stream.of("--bootstrap", cluster.bootstrap(), "--timeout", "60s", "site"), Stream.of(arguments)));
+        return Runbook.raftmq(Stream.concat(
+                Stream.of("--bootstrap", cluster.bootstrap(), "--timeout", "60s", "site"), Stream.of(arguments)));
     }
 
     private static void step(String what) {

@@ -1,5 +1,8 @@
 package io.raftmq.rocketmq.grpc;
 
+import static io.raftmq.rocketmq.grpc.SwitchTraffic.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftmq.client.Admin;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.MessageQuery;
@@ -18,8 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
-import static io.raftmq.rocketmq.grpc.SwitchTraffic.TOPIC;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Switches to the standby site and back under load. See docs/testing-sites.md. */
 @Tag("faults")
@@ -33,7 +34,8 @@ class SiteSwitchTest {
     @Timeout(900)
     void aSwitchAndBackLosesAndMisordersNothing() throws Exception {
         SwitchLedger ledger = new SwitchLedger();
-        try (Broker broker = Broker.startSites("switch", NODES_PER_SITE, NODES_PER_SITE, "disk.trim.percent=100", "disk.refuse.percent=100");
+        try (Broker broker = Broker.startSites(
+                        "switch", NODES_PER_SITE, NODES_PER_SITE, "disk.trim.percent=100", "disk.refuse.percent=100");
                 RaftMqClient client = RaftMqClient.connect(broker.bootstrap());
                 SwitchTraffic traffic = new SwitchTraffic(ledger)) {
             Admin admin = client.admin();
@@ -61,16 +63,19 @@ class SiteSwitchTest {
                 assertThat(stored).containsAll(ledger.allAcknowledged());
                 assertThat(stored).filteredOn(body -> body.startsWith("native")).doesNotHaveDuplicates();
             }
-            assertThat(broker.logs().lines()).noneMatch(line -> line.contains("state mismatch") || line.contains("quarantine"));
+            assertThat(broker.logs().lines())
+                    .noneMatch(line -> line.contains("state mismatch") || line.contains("quarantine"));
         }
     }
 
     private static void awaitServedBy(Admin admin, String site) throws Exception {
         int first = site.equals("a") ? 1 : NODES_PER_SITE + 1;
-        Set<Integer> nodes = IntStream.range(first, first + NODES_PER_SITE).boxed().collect(Collectors.toSet());
+        Set<Integer> nodes =
+                IntStream.range(first, first + NODES_PER_SITE).boxed().collect(Collectors.toSet());
         Fixture.await(
                 "all voters and leaders in site " + site,
                 () -> admin.describeTopic(TOPIC).orElseThrow().partitions().stream()
-                        .allMatch(partition -> nodes.contains(partition.leader()) && nodes.equals(Set.copyOf(partition.replicas()))));
+                        .allMatch(partition ->
+                                nodes.contains(partition.leader()) && nodes.equals(Set.copyOf(partition.replicas()))));
     }
 }

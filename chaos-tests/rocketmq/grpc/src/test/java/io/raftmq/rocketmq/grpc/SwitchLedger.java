@@ -1,12 +1,13 @@
 package io.raftmq.rocketmq.grpc;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Compares acknowledged sends with each group's deliveries. A body is a stream's name, a colon and a sequence number. */
 final class SwitchLedger {
@@ -40,7 +41,8 @@ final class SwitchLedger {
     /** Waits until each stream has sent this many more messages. */
     void awaitSends(int more) throws Exception {
         for (var before : counts().entrySet()) {
-            Fixture.await("sends of " + before.getKey(), () -> counts().get(before.getKey()) >= before.getValue() + more);
+            Fixture.await(
+                    "sends of " + before.getKey(), () -> counts().get(before.getKey()) >= before.getValue() + more);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.raftmq.rocketmq.grpc;
 
+import static io.raftmq.rocketmq.grpc.Fixture.PROVIDER;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.PushConsumerOptions;
@@ -23,8 +26,6 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
-import static io.raftmq.rocketmq.grpc.Fixture.PROVIDER;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** A plain and an ordered stream from each of the three clients, and their consumer groups. All clients list both sites. */
 final class SwitchTraffic implements AutoCloseable {
@@ -75,10 +76,24 @@ final class SwitchTraffic implements AutoCloseable {
                     return org.apache.rocketmq.client.apis.consumer.ConsumeResult.SUCCESS;
                 })
                 .build());
-        var producer = PROVIDER.newProducerBuilder().setClientConfiguration(configuration).setTopics(TOPIC).build();
+        var producer = PROVIDER.newProducerBuilder()
+                .setClientConfiguration(configuration)
+                .setTopics(TOPIC)
+                .build();
         clients.add(producer);
-        keepSending("grpc", body -> producer.send(PROVIDER.newMessageBuilder().setTopic(TOPIC).setBody(body).build()));
-        keepSending(GRPC_FIFO, body -> producer.send(PROVIDER.newMessageBuilder().setTopic(TOPIC).setMessageGroup(GRPC_FIFO).setBody(body).build()));
+        keepSending(
+                "grpc",
+                body -> producer.send(PROVIDER.newMessageBuilder()
+                        .setTopic(TOPIC)
+                        .setBody(body)
+                        .build()));
+        keepSending(
+                GRPC_FIFO,
+                body -> producer.send(PROVIDER.newMessageBuilder()
+                        .setTopic(TOPIC)
+                        .setMessageGroup(GRPC_FIFO)
+                        .setBody(body)
+                        .build()));
     }
 
     private void startClassic(Broker broker) throws Exception {
@@ -111,23 +126,38 @@ final class SwitchTraffic implements AutoCloseable {
         clients.add(producer::shutdown);
         keepSending("classic", body -> producer.send(new Message(TOPIC, body)));
         // The last queue would be another one if a route omitted or reordered any.
-        keepSending(SELECTOR, body -> producer.send(new Message(TOPIC, body), (queues, message, key) -> queues.get(queues.size() - 1), SELECTOR));
+        keepSending(
+                SELECTOR,
+                body -> producer.send(
+                        new Message(TOPIC, body), (queues, message, key) -> queues.get(queues.size() - 1), SELECTOR));
     }
 
     private void startNative(RaftMqClient client) {
         Consumer<String> listener = ledger.addGroup("native", NATIVE_FIFO, GRPC_FIFO);
         var consumer = client.pushConsumer(
-                PushConsumerOptions.builder("native").subscribe(TOPIC).startFrom(StartFrom.earliest()).build(),
+                PushConsumerOptions.builder("native")
+                        .subscribe(TOPIC)
+                        .startFrom(StartFrom.earliest())
+                        .build(),
                 message -> {
                     listener.accept(message.bodyAsString());
                     return ConsumeResult.SUCCESS;
                 });
         clients.add(consumer);
         consumer.start();
-        var producer = client.producer(ProducerOptions.builder().deliveryTimeout(Duration.ofMinutes(2)).build());
+        var producer = client.producer(
+                ProducerOptions.builder().deliveryTimeout(Duration.ofMinutes(2)).build());
         clients.add(producer);
-        keepSending("native", body -> producer.send(io.raftmq.client.Message.builder(TOPIC).body(body).build()));
-        keepSending(NATIVE_FIFO, body -> producer.send(io.raftmq.client.Message.builder(TOPIC).messageGroup(NATIVE_FIFO).body(body).build()));
+        keepSending(
+                "native",
+                body -> producer.send(
+                        io.raftmq.client.Message.builder(TOPIC).body(body).build()));
+        keepSending(
+                NATIVE_FIFO,
+                body -> producer.send(io.raftmq.client.Message.builder(TOPIC)
+                        .messageGroup(NATIVE_FIFO)
+                        .body(body)
+                        .build()));
     }
 
     private void keepSending(String stream, Sender sender) {
