@@ -366,6 +366,8 @@ final class NodeAssembly {
                 System::nanoTime,
                 group -> meta.image().settingsOf(group),
                 () -> meta.image().featureLevel(),
+                () -> !meta.image().sites().active().isEmpty()
+                        && !meta.image().cluster().formerIds().isEmpty(),
                 tier);
     }
 

@@ -122,6 +122,7 @@ class ErasureTest {
                 System::nanoTime,
                 group -> GroupSettings.DEFAULT,
                 () -> FeatureLevel.SUPPORTED,
+                () -> false,
                 TierStore.none());
         MetadataForwarder gateway = new MetadataForwarder(
                 meta, links, config.initialNodes(), config.limits().requestTimeout(), timer);

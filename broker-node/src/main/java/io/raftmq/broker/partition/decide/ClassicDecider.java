@@ -406,6 +406,11 @@ public final class ClassicDecider {
         }
     }
 
+    /** A new partition may replace one that a promotion has lost, and in which clients still have positions. */
+    public void verifyClientsIfNew(long groupMs) {
+        lost.expectIfNew(pipeline, groupMs);
+    }
+
     /** Whether pulls need {@link #verifyWithPull}. */
     public boolean verifiesClients(long groupMs) {
         return lost.arePossible(groupMs);

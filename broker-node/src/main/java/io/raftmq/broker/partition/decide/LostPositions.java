@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.format.RestoreRecord;
+import io.raftmq.broker.partition.model.OffsetReuse;
 import io.raftmq.broker.partition.model.group.ClassicMarks;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.state.PartitionState;
@@ -23,6 +25,14 @@ final class LostPositions {
 
     LostPositions(PartitionState applied) {
         this.applied = applied;
+    }
+
+    void expectIfNew(Pipeline pipeline, long nowMs) {
+        if (applied.head.endOffset() == 0
+                && applied.head.reuse().equals(OffsetReuse.NONE)
+                && pipeline.refused() == null) {
+            pipeline.append(new RestoreRecord.ReuseOffsets(), pipeline.time(nowMs));
+        }
     }
 
     boolean arePossible(long nowMs) {

@@ -214,6 +214,9 @@ final class PartitionReplica {
                 mailbox::submit);
         lastPump = pump;
         leading = new LeaderContext(in, machine, pump, clock, polls, services, notLeader, this::whileLeading);
+        if (services.recoveredWithSites().getAsBoolean()) {
+            pump.leader().classic().verifyClientsIfNew(clock.nowMs());
+        }
         notLeader.nobodyLeads();
         status.serves(term);
         events.changed(id);

@@ -9,6 +9,7 @@ import io.raftmq.client.wire.proto.LeaderHint;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.store.PeerAddress;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param monotonicNanos a clock that only goes forward, ns
  * @param groupSettings of a consumer group, by name, as the newest metadata here says
  * @param featureLevel the cluster's, as the newest metadata here says
+ * @param recoveredWithSites whether the cluster has a site and has been promoted or recovered
  */
 public record RuntimeServices(
         BrokerConfig.Limits limits,
@@ -41,4 +43,5 @@ public record RuntimeServices(
         LongSupplier monotonicNanos,
         Function<String, GroupSettings> groupSettings,
         IntSupplier featureLevel,
+        BooleanSupplier recoveredWithSites,
         TierStore tier) {}

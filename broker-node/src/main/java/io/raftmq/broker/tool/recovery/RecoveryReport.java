@@ -3,6 +3,7 @@ package io.raftmq.broker.tool.recovery;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.RecoveryGroup;
 import io.raftmq.client.wire.proto.RecoveryLoss;
 import io.raftmq.client.wire.proto.RecoveryOutcome;
@@ -74,6 +75,13 @@ public final class RecoveryReport {
                     "Archived messages are kept if this site's tier.store or logs have them. Afterwards, raftmq node scrub lists the missing objects.%n"
                             .formatted());
         }
+        String retrying = groupsWithUncertainRetries(plan);
+        if (!retrying.isEmpty()) {
+            text.append(
+                    ("These groups may have lost their latest retries and dead letters, also of messages before the certain offset: %s."
+                                    + " To deliver those messages again, use raftmq group reset-offset.%n")
+                            .formatted(retrying));
+        }
         if (plan.getAdoptedCount() > 0) {
             text.append(
                     "The metadata has lost these consumer groups, which are registered again with their progress; check their settings: %s%n"
@@ -85,6 +93,18 @@ public final class RecoveryReport {
                             .formatted(plan.getRaisedLevel()));
         }
         return text.toString();
+    }
+
+    /** A classic group's retry and its commit past the original are in different partitions, which are cut at different moments. */
+    private static String groupsWithUncertainRetries(RecoveryPlan plan) {
+        return plan.getGroupsList().stream()
+                .filter(group -> group.getOutcome() != RecoveryOutcome.RECOVERY_COMPLETE)
+                .map(RecoveryGroup::getTopic)
+                .filter(SystemTopic::holdsCopies)
+                .map(SystemTopic::groupOf)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", "));
     }
 
     public static ObjectNode json(RecoveryPlan plan) {

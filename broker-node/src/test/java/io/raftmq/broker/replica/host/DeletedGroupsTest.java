@@ -66,6 +66,7 @@ class DeletedGroupsTest {
                 System::nanoTime,
                 group -> GroupSettings.DEFAULT,
                 () -> FeatureLevel.SUPPORTED,
+                () -> false,
                 TierStore.none());
         runtime = new PartitionRuntime(new GroupId(1, 0), services, new PartitionEvents() {
             @Override

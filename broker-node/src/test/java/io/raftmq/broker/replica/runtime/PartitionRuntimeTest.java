@@ -83,6 +83,7 @@ class PartitionRuntimeTest {
                 () -> stoppedNanos == 0 ? System.nanoTime() : stoppedNanos,
                 group -> GroupSettings.DEFAULT,
                 () -> FeatureLevel.SUPPORTED,
+                () -> false,
                 TierStore.none());
         runtime = new PartitionRuntime(new GroupId(1, 0), services, new PartitionEvents() {
             @Override

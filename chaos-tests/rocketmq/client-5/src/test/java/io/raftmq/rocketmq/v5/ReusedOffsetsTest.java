@@ -26,6 +26,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class ReusedOffsetsTest {
     private static final String TOPIC = "orders";
+    private static final String FORGOTTEN = "refunds";
 
     @Test
     @SuppressWarnings("deprecation")
@@ -38,24 +39,41 @@ class ReusedOffsetsTest {
                     "the standby copy",
                     () -> broker.raftmq("site", "status", "--json")
                             .matches("(?s).*\"topic\": ?\"orders\"[^}]*\"complete\".*"));
+            List<String> nameServers = broker.values("namesrv");
             broker.cluster("stop", "2");
-            produce(broker, "lost-0", "lost-1");
+            produce(broker, TOPIC, "lost-0", "lost-1");
+            broker.raftmq("topic", "create", FORGOTTEN, "--partitions", "1");
+            produce(broker, FORGOTTEN, "forgotten");
 
             DefaultMQPushConsumer clustering = quick(clients.pushConsumer("billing", TOPIC, "*"));
             DefaultMQPushConsumer broadcasting = quick(clients.pushConsumer("caches", TOPIC, "*"));
             broadcasting.setMessageModel(MessageModel.BROADCASTING);
+            clustering.subscribe(FORGOTTEN, "*");
+            broadcasting.subscribe(FORGOTTEN, "*");
             DefaultLitePullConsumer lite =
                     quick(clients.add(new DefaultLitePullConsumer("reports"), DefaultLitePullConsumer::shutdown));
             lite.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
             lite.subscribe(TOPIC, "*");
+            lite.subscribe(FORGOTTEN, "*");
+            // A consumer's start fails if it picks a name server that is down.
+            for (ClientConfig each : List.of(clustering, broadcasting, lite)) {
+                each.setNamesrvAddr(nameServers.get(0));
+            }
             lite.start();
             List<MessageExt> billed = Clients.collect(clustering);
             List<MessageExt> cached = Clients.collect(broadcasting);
+            lite.updateNameServerAddress(String.join(";", nameServers));
+            for (DefaultMQPushConsumer each : List.of(clustering, broadcasting)) {
+                each.getDefaultMQPushConsumerImpl()
+                        .getmQClientFactory()
+                        .getMQClientAPIImpl()
+                        .updateNameServerAddressList(String.join(";", nameServers));
+            }
             List<MessageExt> polled = new ArrayList<>();
             await("the messages that will be lost", () -> {
                 polled.addAll(lite.poll(20));
                 return List.of(billed, cached, polled).stream()
-                        .allMatch(each -> bodies(each).containsAll(List.of("lost-0", "lost-1")));
+                        .allMatch(each -> bodies(each).containsAll(List.of("lost-0", "lost-1", "forgotten")));
             });
 
             // They must not pull before the queue has grown past their positions again.
@@ -66,8 +84,14 @@ class ReusedOffsetsTest {
             broker.cluster("kill", "1");
             broker.recover(2, "--lost-nodes", "1", "--confirm");
             broker.cluster("restart", "2");
-            produce(broker, "new-0", "new-1", "new-2");
+            produce(broker, TOPIC, "new-0", "new-1", "new-2");
+            broker.raftmq("topic", "create", FORGOTTEN, "--partitions", "1");
+            produce(broker, FORGOTTEN, "again-0", "again-1");
 
+            MessageExt lost = List.copyOf(billed).stream()
+                    .filter(message -> message.getTopic().equals(TOPIC))
+                    .findFirst()
+                    .orElseThrow();
             var api = clustering
                     .getDefaultMQPushConsumerImpl()
                     .getmQClientFactory()
@@ -75,7 +99,7 @@ class ReusedOffsetsTest {
             String address = broker.values("namesrv").get(1);
             await("a refused send-back of a lost message", () -> {
                 try {
-                    api.consumerSendMessageBack(address, "raftmq", billed.get(0), "billing", 0, 30_000, 16);
+                    api.consumerSendMessageBack(address, "raftmq", lost, "billing", 0, 30_000, 16);
                 } catch (MQBrokerException refused) {
                     return refused.getErrorMessage().contains("another message");
                 }
@@ -85,7 +109,7 @@ class ReusedOffsetsTest {
             clustering.resume();
             broadcasting.resume();
             lite.resume(queues);
-            List<String> expected = List.of("new-0", "new-1", "new-2");
+            List<String> expected = List.of("new-0", "new-1", "new-2", "again-0", "again-1");
             await("the clustering consumer", () -> bodies(billed).containsAll(expected));
             await("the broadcasting consumer", () -> bodies(cached).containsAll(expected));
             await("the lite pull consumer", () -> {
@@ -96,9 +120,9 @@ class ReusedOffsetsTest {
     }
 
     /** Native messages have no unique key, so only their offsets identify them. */
-    private static void produce(Broker broker, String... bodies) throws Exception {
+    private static void produce(Broker broker, String topic, String... bodies) throws Exception {
         Path file = Files.write(broker.directory().resolve("bodies"), List.of(bodies));
-        broker.raftmq("produce", "--topic", TOPIC, "--file", file.toString());
+        broker.raftmq("produce", "--topic", topic, "--file", file.toString());
     }
 
     private static <C extends ClientConfig> C quick(C client) {
