@@ -164,8 +164,10 @@ public final class BrokerNode implements AutoCloseable {
     @Override
     public void close() {
         endPromotion();
-        parts.close();
-        closing.close();
+        if (isFenced()) {
+parts.abort(); // a drain would acknowledge sends that never reach the recovered cluster
+} else { parts.close(); }
+closing.close();
     }
 
     /** Stops without transferring leadership. */
@@ -180,7 +182,9 @@ public final class BrokerNode implements AutoCloseable {
         beforeRecoveryWrite = hook;
     }
 
-    private void endPromotion() {
+    private boolean isFenced() { return new RecoveryFiles(config.dataDir()).isFenced(); }
+
+private void endPromotion() {
         Lifecycle started = lifecycle;
         if (started != null) {
             started.promotion.close();
@@ -277,7 +281,10 @@ public final class BrokerNode implements AutoCloseable {
                 http.show(view);
                 parts.add(http, this::closeUnlessPaused); // a second time: it must close before the parts that it shows
             }
-            services = assembly.serve(network, storage, hosting, audit, promotion::addTo);
+            if (isFenced()) {
+return; // FenceWatch stops the node
+}
+services = assembly.serve(network, storage, hosting, audit, promotion::addTo);
             if (http != null) {
                 http.serve(view, services);
             }

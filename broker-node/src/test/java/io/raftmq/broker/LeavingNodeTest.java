@@ -1,4 +1,10 @@
 package io.raftmq.broker;
+import java.nio.file.Files;
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -138,7 +144,26 @@ class LeavingNodeTest {
         }
     }
 
-    private static CompletableFuture<Void> stopInBackground(int node) {
+    @Test
+@Order(4)
+void aFencedNodeDoesNotDrainBecauseWhatItAcceptsWouldBeLost() throws Exception {
+cluster.start(3);
+Serving serving = cluster.node(1).view().server().serving();
+Nodes.await("the others could take its clients", () -> serving.mayPeerLead(3));
+Logger log = (Logger) LoggerFactory.getLogger(GracefulStop.class);
+ListAppender<ILoggingEvent> lines = new ListAppender<>();
+lines.start();
+log.setLevel(Level.INFO);
+log.addAppender(lines);
+try (RemotingProbe client = servedBy(1)) {
+Files.createFile(cluster.directory(1).resolve("fenced"));
+cluster.stop(1);
+client.awaitClose();
+assertThat(lines.list).isEmpty();
+} finally { log.detachAppender(lines); log.setLevel(null); }
+}
+
+private static CompletableFuture<Void> stopInBackground(int node) {
         return CompletableFuture.runAsync(() -> cluster.stop(node), task -> new Thread(task).start());
     }
 
