@@ -214,7 +214,7 @@ await_ready() {
     if [ $SECONDS -ge $deadline ]; then
       why=$(not_ready_because "$1")
       # A leader that changes at the moment is a reason too, and none for long.
-      if [[ $why == *"still catching up"* || $why == ready* ]]; then
+      if [[ ($why == *"still catching up"* && $why != *"metadata group has no known leader"*) || $why == ready* ]]; then
         catching_up=$SECONDS
         [ -n "$told" ] || echo "node $1 is running and catching up; this may take a few minutes: $why" >&2
         told=yes

@@ -165,9 +165,11 @@ public final class BrokerNode implements AutoCloseable {
     public void close() {
         endPromotion();
         if (isFenced()) {
-parts.abort(); // a drain would acknowledge sends that never reach the recovered cluster
-} else { parts.close(); }
-closing.close();
+            parts.abort(); // a drain would acknowledge sends that never reach the recovered cluster
+        } else {
+            parts.close();
+        }
+        closing.close();
     }
 
     /** Stops without transferring leadership. */
@@ -182,9 +184,11 @@ closing.close();
         beforeRecoveryWrite = hook;
     }
 
-    private boolean isFenced() { return new RecoveryFiles(config.dataDir()).isFenced(); }
+    private boolean isFenced() {
+        return new RecoveryFiles(config.dataDir()).isFenced();
+    }
 
-private void endPromotion() {
+    private void endPromotion() {
         Lifecycle started = lifecycle;
         if (started != null) {
             started.promotion.close();
@@ -282,9 +286,9 @@ private void endPromotion() {
                 parts.add(http, this::closeUnlessPaused); // a second time: it must close before the parts that it shows
             }
             if (isFenced()) {
-return; // FenceWatch stops the node
-}
-services = assembly.serve(network, storage, hosting, audit, promotion::addTo);
+                return; // FenceWatch stops the node
+            }
+            services = assembly.serve(network, storage, hosting, audit, promotion::addTo);
             if (http != null) {
                 http.serve(view, services);
             }

@@ -1,13 +1,11 @@
 package io.raftmq.broker;
-import java.nio.file.Files;
-import org.slf4j.LoggerFactory;
-import ch.qos.logback.core.read.ListAppender;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.grpc.Status;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.proto.Code;
@@ -17,6 +15,7 @@ import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.net.Serving;
 import java.io.IOException;
 import java.net.SocketException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** How a node behind a shared address parts with its clients. The tests stop one node after the other. */
 @Tag("cluster")
@@ -145,25 +145,28 @@ class LeavingNodeTest {
     }
 
     @Test
-@Order(4)
-void aFencedNodeDoesNotDrainBecauseWhatItAcceptsWouldBeLost() throws Exception {
-cluster.start(3);
-Serving serving = cluster.node(1).view().server().serving();
-Nodes.await("the others could take its clients", () -> serving.mayPeerLead(3));
-Logger log = (Logger) LoggerFactory.getLogger(GracefulStop.class);
-ListAppender<ILoggingEvent> lines = new ListAppender<>();
-lines.start();
-log.setLevel(Level.INFO);
-log.addAppender(lines);
-try (RemotingProbe client = servedBy(1)) {
-Files.createFile(cluster.directory(1).resolve("fenced"));
-cluster.stop(1);
-client.awaitClose();
-assertThat(lines.list).isEmpty();
-} finally { log.detachAppender(lines); log.setLevel(null); }
-}
+    @Order(4)
+    void aFencedNodeDoesNotDrainBecauseWhatItAcceptsWouldBeLost() throws Exception {
+        cluster.start(3);
+        Serving serving = cluster.node(1).view().server().serving();
+        Nodes.await("the others could take its clients", () -> serving.mayPeerLead(3));
+        Logger log = (Logger) LoggerFactory.getLogger(GracefulStop.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        log.setLevel(Level.INFO);
+        log.addAppender(lines);
+        try (RemotingProbe client = servedBy(1)) {
+            Files.createFile(cluster.directory(1).resolve("fenced"));
+            cluster.stop(1);
+            client.awaitClose();
+            assertThat(lines.list).isEmpty();
+        } finally {
+            log.detachAppender(lines);
+            log.setLevel(null);
+        }
+    }
 
-private static CompletableFuture<Void> stopInBackground(int node) {
+    private static CompletableFuture<Void> stopInBackground(int node) {
         return CompletableFuture.runAsync(() -> cluster.stop(node), task -> new Thread(task).start());
     }
 

@@ -110,7 +110,9 @@ class SiteToolsTest {
                 "the switch is accepted",
                 () -> http("POST /sites/b/switch", "{}").status() == 202);
         assertThat(ok("site switch b --yes")).contains("site b is active");
-        Nodes.await("node 2 knows the roles", () -> cluster.node(2).api().image().sites().equals(new Sites("b", "a", false)));
+        Nodes.await(
+                "node 2 knows the roles",
+                () -> cluster.node(2).api().image().sites().equals(new Sites("b", "a", false)));
     }
 
     private void withoutTheStandby() throws Exception {

@@ -1,5 +1,6 @@
 package io.raftmq.broker.config;
 
+import io.raftmq.meta.model.Sites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -412,6 +413,9 @@ public record BrokerConfig(
         }
         ListenerSettings.check(this, values);
         NodeSizing.check(values);
+        if (!Sites.isValidName(values.text(Setting.NODE_SITE))) {
+            values.problem(Setting.NODE_SITE, Sites.NAME_RULE);
+        }
         if (!access.mode.equals("off") && access.keyFile.toString().isEmpty()) {
             values.problem(Setting.ACCESS_KEY_FILE, "is required with access=" + access.mode);
         }

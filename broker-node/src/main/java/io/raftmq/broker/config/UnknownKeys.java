@@ -22,6 +22,7 @@ final class UnknownKeys {
         return "unknown setting"
                 + foreign("RocketMQ", ofRocketMq(lower))
                         .or(() -> foreign("Kafka", ofKafka(lower)))
+                        .or(() -> Setting.of("node." + lower).map(setting -> "; did you mean " + setting.key() + "?"))
                         .or(() -> NearestName.of(
                                         lower.replaceFirst("^raftmq[._]", "").replace('_', '.'), known)
                                 .map(name -> "; did you mean " + name + "?"))

@@ -57,6 +57,15 @@ class BrokerConfigTest {
     }
 
     @Test
+    void aMistypedSiteIsRefused() {
+        Map<String, String> texts = new HashMap<>(MINIMAL);
+        texts.put("node.site", "b ; dr");
+        assertThat(catchThrowableOfType(ConfigException.class, () -> BrokerConfig.of(texts, Map.of())))
+                .hasMessageContaining("node.site: must have at most 64 letters");
+        assertThat(UnknownKeys.explain("site")).endsWith("did you mean node.site?");
+    }
+
+    @Test
     void tlsWithoutItsFilesIsRefused() {
         Map<String, String> texts = new HashMap<>(MINIMAL);
         texts.put("client.tls", "accept");

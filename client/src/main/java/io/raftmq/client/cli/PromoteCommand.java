@@ -32,7 +32,7 @@ final class PromoteCommand implements Callable<Integer> {
     private String site = "";
 
     @Option(
-            names = "--confirm",
+            names = {"--confirm", "--yes"},
             description = "Carry out the plan, which cannot be undone. Without this it is only printed")
     private boolean confirm;
 

@@ -10,6 +10,14 @@ package io.raftmq.meta.model;
 public record Sites(String active, String standby, boolean switching) {
     public static final Sites NONE = new Sites("", "", false);
 
+    public static final String NAME_RULE =
+            "must have at most 64 letters, digits, '_', '.' or '-', and begin with a letter or digit";
+
+    /** The empty name, which means no site, is valid too. */
+    public static boolean isValidName(String name) {
+        return name.matches("([a-zA-Z0-9][a-zA-Z0-9_.-]{0,63})?");
+    }
+
     public boolean hasStandby() {
         return !standby.isEmpty();
     }

@@ -75,7 +75,8 @@ final class SiteAdmission {
         Bounds.check(
                 site.equals(expected),
                 "node " + node.id() + " has node.site=" + site + ", but the cluster's existing nodes are in site "
-                        + expected + ": correct the setting. Only new nodes can form a second site");
+                        + expected
+                        + ": correct the setting. To move it to a second site, drain and remove it, and empty its data directory");
     }
 
     /** Raises the feature level without waiting for the other founders, so that none of them is ever registered without its site. */
@@ -130,10 +131,7 @@ final class SiteAdmission {
     }
 
     private static void checkName(String site) {
-        Bounds.check(
-                site.matches("([a-zA-Z0-9][a-zA-Z0-9_.-]{0,63})?"),
-                "node.site must have at most 64 letters, digits, '_', '.' or '-', and begin with a letter or digit: "
-                        + Bounds.quoted(site));
+        Bounds.check(Sites.isValidName(site), "node.site " + Sites.NAME_RULE + ": " + Bounds.quoted(site));
     }
 
     private static String both(Sites sites) {

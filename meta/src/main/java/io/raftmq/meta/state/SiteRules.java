@@ -55,7 +55,8 @@ final class SiteRules {
         for (Node node : standbyNodes(image)) {
             Bounds.check(
                     !node.alive() && !memory.nodes().fresh(node.id(), now),
-                    refusal + ": node " + node.id() + " is alive and would register again; stop it first");
+                    refusal + ": node " + node.id()
+                            + " is alive; stop it first, and wait until raftmq cluster describe shows it as dead");
             records.add(MetaRecord.newBuilder()
                     .setNodeRemoved(NodeRemoved.newBuilder().setId(node.id()))
                     .build());

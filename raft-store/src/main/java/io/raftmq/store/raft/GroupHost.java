@@ -274,6 +274,10 @@ public final class GroupHost implements AutoCloseable {
         return group.equals(GroupId.METADATA) || appendGate.admits(group, bytes, committed);
     }
 
+    void flushSoon() {
+        housekeeping.flushSoon();
+    }
+
     void keepLogForStandby(boolean keep) {
         resources.keepsLogForStandby().set(keep);
     }

@@ -19,6 +19,7 @@ final class Housekeeping implements AutoCloseable {
     private static final int GROUPS_PER_TICK = 1_000;
 
     private final String node;
+    private final StateStore state;
     private final ScheduledExecutorService clock;
 
     Housekeeping(
@@ -28,6 +29,7 @@ final class Housekeeping implements AutoCloseable {
             Collection<HostedGroup> all,
             ActiveGroups<HostedGroup> active) {
         this.node = node;
+        this.state = state;
         this.clock = Executors.newScheduledThreadPool(3, task -> {
             Thread thread = new Thread(task, "raft-housekeeping-" + node);
             thread.setDaemon(true);
@@ -38,6 +40,10 @@ final class Housekeeping implements AutoCloseable {
         every(TICK_MILLIS, scan(groups, () -> active.visit(HostedGroup::tick)));
         every(TICK_MILLIS, scan(groups, new TrimRounds(state, groups, flushInterval)::run));
         every(flushInterval.toMillis(), state::flushIfRoom);
+    }
+
+    void flushSoon() {
+        clock.execute(() -> guarded(state::flushIfRoom));
     }
 
     /** Does not interrupt what runs; returns once it has ended. */

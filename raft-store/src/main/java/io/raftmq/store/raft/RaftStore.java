@@ -201,6 +201,11 @@ public final class RaftStore implements AutoCloseable {
                         .toList());
     }
 
+    /** Flushes the state in the background, without waiting for the flush interval. */
+    public void flushSoon() {
+        host.flushSoon();
+    }
+
     /** Sets whether trims wait for a standby that is catching up. At first they do not. */
     public void keepLogForStandby(boolean keep) {
         host.keepLogForStandby(keep);

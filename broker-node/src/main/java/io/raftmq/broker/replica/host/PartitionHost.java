@@ -7,6 +7,7 @@ import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.broker.replica.runtime.RuntimeServices;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
+import io.raftmq.meta.model.Sites;
 import io.raftmq.meta.placement.Repair;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
@@ -80,6 +81,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private final LocalReplicas replicas;
     private final ChangedPartitions due;
     private final ReplicaEraser eraser;
+    private Sites flushedSites = Sites.NONE;
 
     /**
      * @param quarantine what is found damaged goes there
@@ -301,13 +303,22 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         });
     }
 
-    private void reconcile() {
-        replicas.findImported().forEach(due::mark);
-        MetadataImage now = image.get();
+    private void followSites(MetadataImage now) {
         store.otherSite(now.nodes().values().stream()
                 .filter(node -> now.sites().isStandby(node) != now.isStandby(nodeId))
                 .map(Node::peer)
                 .toList());
+        if (!now.sites().equals(flushedSites)) {
+            // After a crash, a standby applies nothing until it has a leader. It must know its role without one.
+            flushedSites = now.sites();
+            store.flushSoon();
+        }
+    }
+
+    private void reconcile() {
+        replicas.findImported().forEach(due::mark);
+        MetadataImage now = image.get();
+        followSites(now);
         due.round(now, epoch.getAsLong(), nanos(), ids -> {
             replicas.startMissing(now, ids, this::attendBetweenStarts);
             eraser.eraseDeparted(ids);

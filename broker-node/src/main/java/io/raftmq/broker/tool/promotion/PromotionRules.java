@@ -36,11 +36,10 @@ final class PromotionRules {
     static void requireSilence(Collection<PromotionStepResponse> checks) {
         for (PromotionStepResponse check : checks) {
             if (check.getAnsweringCount() > 0) {
-                throw new RecoveryException(
-                        "a node that the promotion would give up still answers node " + check.getNodeId()
-                                + " at " + String.join(", ", check.getAnsweringList())
-                                + ". If the other site works, use raftmq site switch, which loses nothing; otherwise stop its nodes"
-                                + " and those in --lost-nodes first");
+                throw new RecoveryException("the other site, or a node in --lost-nodes, still answers at "
+                        + String.join(", ", check.getAnsweringList()) + " (checked from node " + check.getNodeId() + ")"
+                        + ". If the other site works, use raftmq site switch, which loses nothing; otherwise stop its nodes"
+                        + " and those in --lost-nodes first");
             }
         }
     }

@@ -18,7 +18,7 @@ class PromotionRulesTest {
         coordinator.setPendingClusterId("c.1");
         assertThatCode(this::decide).doesNotThrowAnyException();
         other.addAnswering("east1:9711");
-        assertThatThrownBy(this::decide).hasMessageContaining("answers node 5 at east1:9711");
+        assertThatThrownBy(this::decide).hasMessageContaining("answers at east1:9711 (checked from node 5)");
     }
 
     @Test
