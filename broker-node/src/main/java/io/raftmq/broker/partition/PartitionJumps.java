@@ -27,10 +27,18 @@ public final class PartitionJumps {
 
     /** @param reusesOffsets whether to record that messages at the end may be lost, which needs feature level 4 */
     public static ByteBuffer entry(boolean reusesOffsets) {
+        return entry(reusesOffsets, Map.of());
+    }
+
+    /** @param rewind where all classic groups resume; empty if they stay */
+    public static ByteBuffer entry(boolean reusesOffsets, Map<String, Long> rewind) {
         EntryBuilder entry = new EntryBuilder(0, 0, 0);
         entry.add(new PartitionRecord.SkipNumbers(NUMBERS));
         if (reusesOffsets) {
             entry.add(new RestoreRecord.ReuseOffsets());
+        }
+        if (!rewind.isEmpty()) {
+            entry.add(new RestoreRecord.RewindClassic(rewind));
         }
         return entry.build();
     }

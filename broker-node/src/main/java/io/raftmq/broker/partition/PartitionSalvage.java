@@ -122,6 +122,11 @@ public final class PartitionSalvage {
         return loaded.state.head.endOffset();
     }
 
+    /** As of the last replayed entry. */
+    public long nextHeldId() {
+        return loaded.state.head.held().nextId();
+    }
+
     private void applyUnchanged(PartitionRecord record, PartitionState.At at, Changes changes) {
         loaded.state.apply(record, at, changes);
         ReplayAfterGap.noteKeys(loaded.state, record, at.timeMs(), keys);

@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.model.group.ClassicMarks;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.group.SendBacks;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicAction;
@@ -88,6 +89,9 @@ public final class ClassicDecider {
         }
         // Whatever is stored drops expired locks: every new leader would count them as renewed.
         ClassicQueue queue = locks.live(name, find(name), now.leadingMs());
+        if (request.getAction() == ClassicAction.CLASSIC_SENT_BACK && pipeline.keepsLedgers()) {
+            return store(name, sentBack(request, queue), version, now);
+        }
         noteReader(request, queue, now);
         FilterPositions split = request.hasFilters() ? split(name, request.getFilters(), queue) : null;
         if (request.getMovedFrom() > 0 && pipeline.keepsLedgers()) { // marks came with the same feature level
@@ -120,8 +124,19 @@ public final class ClassicDecider {
             case CLASSIC_LOCK ->
                 store(name, locks.take(name, queue, client, QueueLocks.WHOLE_QUEUE, now.leadingMs()), version, now);
             case CLASSIC_UNLOCK -> store(name, QueueLocks.release(queue, client), version, now);
-            case CLASSIC_RESUME, UNRECOGNIZED -> Checks.refusal("unknown action " + request.getActionValue());
+            case CLASSIC_RESUME, CLASSIC_SENT_BACK, UNRECOGNIZED ->
+                Checks.refusal("unknown action " + request.getActionValue());
         };
+    }
+
+    private static ClassicQueue sentBack(ClassicQueueRequest request, ClassicQueue queue) {
+        var target = new SendBacks.Target(
+                request.getCopyCluster(), request.getCopyTopicUid(), request.getCopyPartition(), request.getCopyHeld());
+        SendBacks sent = queue.marks()
+                .sendBacks()
+                .with(new SendBacks.Entry(Math.max(0, request.getOffset()), target, request.getCopyPosition()));
+        ClassicMarks marks = queue.marks().withSendBacks(sent);
+        return marks.fit() ? queue.with(marks) : queue;
     }
 
     private void noteReader(ClassicQueueRequest request, ClassicQueue queue, Now now) {

@@ -20,6 +20,7 @@ import io.raftmq.store.raft.StoppedStore;
 import io.raftmq.store.raft.StoredReplica;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -118,8 +119,9 @@ public final class LocalSurvivor implements Survivor {
         if (!plan.getPromotedSite().isEmpty()) {
             new MissingChunks(store, tier).upload(plan, node());
         }
+        LostRetries retries = new LostRetries(plan);
         for (RecoveryGroup group : plan.getGroupsList()) {
-            apply(plan, group);
+            apply(plan, group, retries);
         }
         beforeWrite.run();
         store.finish();
@@ -133,7 +135,7 @@ public final class LocalSurvivor implements Survivor {
         files.finish();
     }
 
-    private void apply(RecoveryPlan plan, RecoveryGroup group) {
+    private void apply(RecoveryPlan plan, RecoveryGroup group, LostRetries retries) {
         GroupId id = new GroupId(group.getTopicUid(), group.getPartition());
         beforeWrite.run();
         Set<PeerAddress> voters = plan.getSurvivorsList().stream()
@@ -155,12 +157,16 @@ public final class LocalSurvivor implements Survivor {
             store.requireTerm(id, group.getTerm());
         }
         if (group.getSource() == node()) {
+            Map<String, Long> rewind = plan.getPromotedSite().isEmpty() || group.getLogEndOffset() == 0
+                    ? Map.of()
+                    : retries.resumeOffsets(
+                            Losses.partition(store, id, group.getAfterIndex()).groups());
             List<ByteBuffer> payloads = id.equals(GroupId.METADATA)
                     ? MetadataEntries.of(
                             plan,
                             Surveys.image(store, group.getAfterIndex()),
                             StoppedStore.firstPayloadIndex(group.getAfterIndex()))
-                    : List.of(PartitionJumps.entry(group.getReusesOffsets()));
+                    : List.of(PartitionJumps.entry(group.getReusesOffsets(), rewind));
 
             beforeWrite.run();
             store.continueLog(id, group.getAfterIndex(), group.getTerm(), payloads, voters);

@@ -86,6 +86,7 @@ final class Planner {
                 .setOldClusterId(metadata.getClusterId())
                 .addAllLostNodes(lost)
                 .setPromotedSite(sites.promoted())
+                .setFirstUnknownTopicUid(metadata.getNextTopicUid())
                 .addAllAdopted(ForgottenGroups.among(surveys.values(), metadata));
         surveys.values().forEach(survey -> plan.addSurvivors(survivor(survey)));
         plan.addGroups(
@@ -213,6 +214,7 @@ final class Planner {
                 .setCertainEndOffset(certain.getEndOffset())
                 .setCertainTimeMs(certain.getTimeMs())
                 .setLogEndOffset(log.getLogEndOffset())
+                .setNextHeldId(log.getNextHeldId())
                 .setLaterEntries(Math.max(
                         0,
                         log.getLastIndex()

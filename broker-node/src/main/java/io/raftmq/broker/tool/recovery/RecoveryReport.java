@@ -79,7 +79,10 @@ public final class RecoveryReport {
         if (!retrying.isEmpty()) {
             text.append(
                     ("These groups may have lost their latest retries and dead letters, also of messages before the certain offset: %s."
-                                    + " To deliver those messages again, use raftmq group reset-offset.%n")
+                                    + (plan.getPromotedSite().isEmpty()
+                                            ? " To deliver those messages again,"
+                                            : " They go back to those that they sent back; for copies that a client made itself,")
+                                    + " use raftmq group reset-offset.%n")
                             .formatted(retrying));
         }
         if (plan.getAdoptedCount() > 0) {

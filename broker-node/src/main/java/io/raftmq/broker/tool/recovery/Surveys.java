@@ -92,7 +92,7 @@ final class Surveys {
                     || !ArchivedEntries.unappliedChunks(store, id, copy.getLastIndex())
                             .isEmpty());
             PartitionSalvage atLogEnd = Losses.partition(store, id, copy.getLastIndex());
-            copy.setLogEndOffset(atLogEnd.endOffset());
+            copy.setLogEndOffset(atLogEnd.endOffset()).setNextHeldId(atLogEnd.nextHeldId());
             survey.addAllConsumers(ForgottenGroups.in(id.topicUid(), atLogEnd.groups()));
         }
     }

@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.InflatedBodies;
+import io.raftmq.broker.api.Request;
 import io.raftmq.broker.cluster.identity.ClusterLineage;
 import io.raftmq.broker.config.DelayTable;
 import io.raftmq.broker.config.SendSettings;
@@ -14,9 +15,16 @@ import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.lookup.FoundMessage;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.RecordBatchBuilder;
 import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Topic;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +37,8 @@ final class SendBackHandler implements CommandHandler {
     static final int CODE = 36;
 
     private static final long LAST_TRY_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(2);
 
     private final GatewayContext context;
     private final DelayTable delays;
@@ -59,7 +69,12 @@ final class SendBackHandler implements CommandHandler {
     }
 
     private boolean isRecovered() {
-        return ClusterLineage.isRecovered(context.node().links().introduction().getClusterId());
+        return ClusterLineage.isRecovered(clusterId());
+    }
+
+    /** The id in the nodes' identity, which recovery plans name. */
+    private String clusterId() {
+        return context.node().links().introduction().getClusterId();
     }
 
     private CompletableFuture<Send.Stored> copy(
@@ -76,15 +91,41 @@ final class SendBackHandler implements CommandHandler {
         return context.topics()
                 .findOrCreate(exchange, name, 1)
                 .thenCompose(topic -> store(
-                        exchange,
-                        new Send(
-                                InflatedBodies.widen(topic, exchange.image()),
-                                GroupTopics.partition(topic),
-                                List.of(GroupTopics.copy(failed, origin, level, delays, System.currentTimeMillis())),
-                                null,
-                                exchange.user(),
-                                exchange.connection().clientId()),
-                        arrivedNanos));
+                                exchange,
+                                new Send(
+                                        InflatedBodies.widen(topic, exchange.image()),
+                                        GroupTopics.partition(topic),
+                                        List.of(GroupTopics.copy(
+                                                failed, origin, level, delays, System.currentTimeMillis())),
+                                        null,
+                                        exchange.user(),
+                                        exchange.connection().clientId()),
+                                arrivedNanos)
+                        .thenCompose(stored -> recordCopy(exchange, group, failed, topic, stored)));
+    }
+
+    /** Lets a promotion that loses the copy deliver the original again. */
+    private CompletableFuture<Send.Stored> recordCopy(
+            Exchange exchange, String group, FoundMessage failed, Topic topic, Send.Stored copy) {
+        MetadataImage image = exchange.image();
+        if (!image.sites().hasStandby()
+                || !image.group(group).map(ConsumerGroup::classic).orElse(true)) {
+            return CompletableFuture.completedFuture(copy);
+        }
+        ClassicQueueRequest request = ClassicQueueRequest.newBuilder()
+                .setAction(ClassicAction.CLASSIC_SENT_BACK)
+                .setGroup(group)
+                .setTopicUid(failed.topic().uid())
+                .setPartition(failed.place().partition())
+                .setOffset(failed.place().position())
+                .setCopyCluster(clusterId().hashCode())
+                .setCopyTopicUid(topic.uid())
+                .setCopyPartition(copy.partition())
+                .setCopyHeld(copy.held())
+                .setCopyPosition(copy.positions().get(0))
+                .build();
+        return exchange.call(Request.of(ApiKey.CLASSIC_QUEUE, request).withTimeout(RECORD_TIMEOUT))
+                .thenApply(recorded -> copy);
     }
 
     /**

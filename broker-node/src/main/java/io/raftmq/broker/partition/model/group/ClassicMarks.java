@@ -19,10 +19,16 @@ import java.util.TreeSet;
  * @param locks the holder of each filter's lock
  * @param broadcasters the hash codes of the ids of the broadcasting clients that have read this queue
  * @param verified hashes of the clients that have pulled from a valid position since a recent recovery
+ * @param sendBacks recorded only in a cluster with a standby site
  */
 public record ClassicMarks(
-        long movedFrom, boolean split, Map<Long, String> locks, Set<Integer> broadcasters, Set<Integer> verified) {
-    public static final ClassicMarks NONE = new ClassicMarks(0, false, Map.of(), Set.of(), Set.of());
+        long movedFrom,
+        boolean split,
+        Map<Long, String> locks,
+        Set<Integer> broadcasters,
+        Set<Integer> verified,
+        SendBacks sendBacks) {
+    public static final ClassicMarks NONE = new ClassicMarks(0, false, Map.of(), Set.of(), Set.of(), SendBacks.NONE);
 
     static final String SEPARATOR = "\u0001";
 
@@ -41,6 +47,7 @@ public record ClassicMarks(
         }
         long movedFrom = 0;
         boolean split = false;
+        SendBacks sendBacks = SendBacks.NONE;
         Map<Long, String> locks = new HashMap<>();
         Set<Integer> broadcasters = new HashSet<>();
         Set<Integer> verified = new HashSet<>();
@@ -49,6 +56,7 @@ public record ClassicMarks(
                 String[] value = mark.substring(1).split("=", 2);
                 switch (mark.charAt(0)) {
                     case 'm' -> movedFrom = Long.parseLong(value[0]);
+                    case 'r' -> sendBacks = new SendBacks(value[0]);
                     case 's' -> split = true;
                     case 'l' ->
                         locks.put(
@@ -62,7 +70,7 @@ public record ClassicMarks(
         } catch (IllegalArgumentException | IndexOutOfBoundsException noteOfNativeConsumer) {
             return NONE;
         }
-        return new ClassicMarks(movedFrom, split, locks, broadcasters, verified);
+        return new ClassicMarks(movedFrom, split, locks, broadcasters, verified, sendBacks);
     }
 
     String text() {
@@ -80,6 +88,9 @@ public record ClassicMarks(
                         .append(Base64.getEncoder().encodeToString(holder.getBytes(UTF_8))));
         new TreeSet<>(broadcasters).forEach(hash -> text.append(SEPARATOR + "b").append(Integer.toHexString(hash)));
         new TreeSet<>(verified).forEach(hash -> text.append(SEPARATOR + "v").append(Integer.toHexString(hash)));
+        if (!sendBacks.text().isEmpty()) {
+            text.append(SEPARATOR + "r").append(sendBacks.text());
+        }
         return text.toString();
     }
 
@@ -89,24 +100,28 @@ public record ClassicMarks(
     }
 
     public ClassicMarks withMovedFrom(long offset) {
-        return new ClassicMarks(offset, split, locks, broadcasters, verified);
+        return new ClassicMarks(offset, split, locks, broadcasters, verified, sendBacks);
     }
 
     public ClassicMarks withSplit(boolean isSplit) {
-        return new ClassicMarks(movedFrom, isSplit, locks, broadcasters, verified);
+        return new ClassicMarks(movedFrom, isSplit, locks, broadcasters, verified, sendBacks);
     }
 
     public ClassicMarks withLocks(Map<Long, String> holders) {
-        return new ClassicMarks(movedFrom, split, holders, broadcasters, verified);
+        return new ClassicMarks(movedFrom, split, holders, broadcasters, verified, sendBacks);
+    }
+
+    public ClassicMarks withSendBacks(SendBacks sent) {
+        return new ClassicMarks(movedFrom, split, locks, broadcasters, verified, sent);
     }
 
     public ClassicMarks withVerified(Set<Integer> clients) {
-        return new ClassicMarks(movedFrom, split, locks, broadcasters, clients);
+        return new ClassicMarks(movedFrom, split, locks, broadcasters, clients, sendBacks);
     }
 
     public ClassicMarks withBroadcaster(String client) {
         Set<Integer> all = new HashSet<>(broadcasters);
         all.add(client.hashCode());
-        return new ClassicMarks(movedFrom, split, locks, all, verified);
+        return new ClassicMarks(movedFrom, split, locks, all, verified, sendBacks);
     }
 }
