@@ -82,8 +82,11 @@ class StandbyRunbookTest {
         JsonNode report = json(confirm).at("/partitions/0");
         assertThat(report.path("firstReusedOffset").asLong()).isEqualTo(2);
         long uncertain = report.path("lastCertainOffset").asLong() + 1;
-        assertThat(script(page.remove().replace("-offset 1200", "-offset " + uncertain)))
-                .contains("uncopied");
+        String dump = script(page.remove().replace("-offset 1200", "-offset " + uncertain));
+        Path missing = Files.write(
+                dir.resolve("missing.jsonl"),
+                dump.lines().filter(line -> line.contains("uncopied")).toList());
+        cli(page.remove().replace("missing.jsonl", missing.toString())).ok();
         script(page.remove());
         script(page.remove());
         awaitCopied();
@@ -92,7 +95,8 @@ class StandbyRunbookTest {
         script(page.remove());
         await(() -> json("raftmq cluster describe").findValuesAsText("alive").contains("false"));
         assertThat(cli(page.remove()).ok()).contains("removed site a");
-        assertThat(cli("raftmq consume orders --count 3").ok().lines()).containsExactly("first", "second", "third");
+        assertThat(cli("raftmq consume orders --count 4").ok().lines())
+                .containsExactly("first", "second", "third", "uncopied");
         assertThat(page).isEmpty();
     }
 

@@ -20,13 +20,23 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the JSON objects that {@code consume --json} and {@code dlq export} print. They may be indented, or in arrays. */
+/** Reads the JSON objects that {@code consume --json}, {@code dump} and {@code dlq export} print. They may be indented, or in arrays. */
 final class JsonMessages {
     private static final List<String> FIELDS =
             List.of("body", "bodyBase64", "tag", "keys", "properties", "messageGroup", "uniqueId", "flag", "priority");
     /** They describe the stored original. */
-    private static final Set<String> NOT_COPIED =
-            Set.of("id", "topic", "partition", "offset", "bornTime", "bornHost", "storeTime", "attempt");
+    private static final Set<String> NOT_COPIED = Set.of(
+            "id",
+            "topic",
+            "partition",
+            "offset",
+            "bornTime",
+            "bornHost",
+            "storeTime",
+            "attempt",
+            "topicUid",
+            "committed",
+            "owedTo");
 
     private final JsonParser parser;
     private final String topic;
@@ -74,7 +84,11 @@ final class JsonMessages {
     private Message.Builder message(JsonNode object) throws IOException {
         require(object.isObject(), "each message must be a JSON object");
         for (Map.Entry<String, JsonNode> field : object.properties()) {
-            if (!FIELDS.contains(field.getKey()) && !NOT_COPIED.contains(field.getKey())) {
+            if (field.getKey().equals("type") && object.has("topicUid")) {
+                require(
+                        field.getValue().asText().equals("message"),
+                        "only a dump's lines of the type message can be sent");
+            } else if (!FIELDS.contains(field.getKey()) && !NOT_COPIED.contains(field.getKey())) {
                 throw new IOException("unknown field '" + field.getKey() + "'; a message has " + FIELDS);
             }
         }
