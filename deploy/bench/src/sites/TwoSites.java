@@ -3,6 +3,7 @@ package sites;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.NodeLayout;
 import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.chaos.cluster.ProcessSite;
@@ -10,6 +11,7 @@ import io.raftmq.chaos.network.Links;
 import io.raftmq.client.cli.RaftMqCli;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,13 +61,22 @@ public record TwoSites(ProcessSite active, ProcessSite standby) {
             case "near" -> active.link(standby, Duration.ZERO, Links.UNLIMITED);
             case "far" -> active.link(standby, Duration.ofMillis(50), Links.UNLIMITED);
             case "cut" -> active.cut(standby);
-            case "await-copy" -> standby.awaitCopyOf(active);
+            case "await-copy" -> Deadline.await(Duration.ofMinutes(1), this::isCopied, () -> "the standby to catch up");
             case "lag" -> {
                 return lag();
             }
             default -> throw new IllegalArgumentException("unknown command " + command);
         }
         return "";
+    }
+
+    /** Also false while a new partition has no copy yet. */
+    private boolean isCopied() {
+        try {
+            return lag().equals("0 0");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Milliseconds and bytes, as operators see them. */
