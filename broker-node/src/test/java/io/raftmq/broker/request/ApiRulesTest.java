@@ -88,6 +88,8 @@ class ApiRulesTest {
                 .containsExactlyInAnyOrder(
                         // The handler drops it, so that the read still succeeds.
                         "FETCH.metrics_group",
+                        // Only decides whether a promotion moves the caller's own group back.
+                        "CLASSIC_QUEUE.copy_topic_uid",
                         // Ignored: the batch's own group and topic apply.
                         "CLAIM_BATCH.claims.group",
                         "CLAIM_BATCH.claims.topic_uid",

@@ -29,7 +29,9 @@ class LogFiltersTest {
             NodeImpl$OnPreVoteRpcDone      | Node {} PreVote to {} error: {}.                                        | n2 is down: reset | DENY
             NodeImpl$OnPreVoteRpcDone      | Node {} PreVote to {} error: {}.                                        | peer id not found | NEUTRAL
             NodeImpl$OnRequestVoteRpcDone  | Node {} RequestVote to {} error: {}.                                    | n2 is down: reset | DENY
-            Replicator                     | Fail to install snapshot at peer={}, error={}, group id={}              | n2 is down: reset | NEUTRAL
+            Replicator                     | Fail to install snapshot at peer={}, error={}, group id={}              | n2 is down: reset | DENY
+            Replicator                     | Fail to install snapshot at peer={}, error={}, group id={}              | the disk is full  | DENY
+            Replicator                     | Fail to install snapshot at peer={}, error={}, group id={}              | peer id not found | NEUTRAL
             """)
     void leavesOutWhatIsRepeatedForEachGroup(String spokenBy, String text, String error, FilterReply expected)
             throws IOException {
