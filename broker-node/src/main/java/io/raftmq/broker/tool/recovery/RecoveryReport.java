@@ -81,7 +81,7 @@ public final class RecoveryReport {
                     ("These groups may have lost their latest retries and dead letters, also of messages before the certain offset: %s."
                                     + (plan.getPromotedSite().isEmpty()
                                             ? " To deliver those messages again,"
-                                            : " They go back to those that they sent back; for copies that a client made itself,")
+                                            : " The promotion delivers the original messages again, unless the client sent the retry or dead letter itself. For those,")
                                     + " use raftmq group reset-offset.%n")
                             .formatted(retrying));
         }
