@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * What groups that read by offset have fetched from this leader and not yet committed. A commit names only an offset, so this is how
@@ -31,7 +32,12 @@ public final class OffsetReads {
     private static final class Reads {
         private long first = Long.MAX_VALUE;
         private long end;
+        private long fetches;
         private final Map<Disposition, Tallies> omitted = new EnumMap<>(Disposition.class);
+
+        Tallies omitted(Disposition disposition) {
+            return omitted.computeIfAbsent(disposition, absent -> new Tallies(MAX_TALLIES));
+        }
     }
 
     /** Who commits. */
@@ -68,16 +74,41 @@ public final class OffsetReads {
         reads.first = Math.min(reads.first, from);
         reads.end = Math.max(reads.end, to);
         if (from < to) {
+            reads.fetches++;
             reads.omitted.values().forEach(tallies -> tallies.dropFrom(from));
         }
         for (Tally tally : omitted) {
-            reads.omitted
-                    .computeIfAbsent(tally.disposition(), absent -> new Tallies(MAX_TALLIES))
-                    .add(tally);
+            reads.omitted(tally.disposition()).add(tally);
         }
         if (byGroup.size() > pipeline.limits().maxGroups()) {
             byGroup.remove(byGroup.keySet().iterator().next());
         }
+    }
+
+    /** As {@link #fetched}, while other members may read the same offsets: a message is filtered only if none of them got it. */
+    public void fetchedBesideOthers(String group, long from, long to, List<Tally> filtered) {
+        Reads reads = byGroup.get(group);
+        if (reads == null || from >= to) {
+            fetched(group, from, to, filtered);
+            return;
+        }
+        List<Tally> earlier = reads.omitted(Disposition.FILTERED).list();
+        List<Tally> notDelivered = new ArrayList<>(earlier);
+        notDelivered.add(Tally.all(Disposition.FILTERED, 0, reads.first));
+        notDelivered.add(Tally.all(Disposition.FILTERED, reads.end, Long.MAX_VALUE));
+        Tally beyond = Tally.all(Disposition.FILTERED, to, Long.MAX_VALUE);
+        List<Tally> byAll = Stream.concat(
+                        filtered.stream().flatMap(own -> notDelivered.stream().map(own::intersect)),
+                        earlier.stream().map(beyond::intersect))
+                .filter(tally -> tally.count() > 0)
+                .toList();
+        fetched(group, from, to, byAll);
+    }
+
+    /** Changes with each fetch of the group that passes an offset. */
+    public long fetches(String group) {
+        Reads reads = byGroup.get(group);
+        return reads == null ? 0 : reads.fetches;
     }
 
     void forget(String group) {

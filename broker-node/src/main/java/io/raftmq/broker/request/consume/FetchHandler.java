@@ -74,7 +74,15 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
             partition.submit(
                     call,
                     leader -> start(
-                            new FilteredFetch(call, partition, request, filter, filters, deadline, flow),
+                            new FilteredFetch(
+                                    call,
+                                    partition,
+                                    request,
+                                    filter,
+                                    filters,
+                                    deadline,
+                                    flow,
+                                    leader.leader().reads()),
                             request,
                             leader));
         } else {

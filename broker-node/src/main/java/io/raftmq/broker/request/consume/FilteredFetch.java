@@ -3,6 +3,7 @@ package io.raftmq.broker.request.consume;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.decide.OffsetReads;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Tally;
@@ -48,6 +49,8 @@ final class FilteredFetch implements Poll {
     private final long deadlineNanos;
     private final boolean waitsForMore;
     private final FlowControl flow;
+    private final OffsetReads reads;
+    private final long fetchesAtStart;
     private long position;
     private boolean sifting;
 
@@ -65,7 +68,10 @@ final class FilteredFetch implements Poll {
             Filter filter,
             GroupFilters filters,
             long deadlineNanos,
-            FlowControl flow) {
+            FlowControl flow,
+            OffsetReads reads) {
+        this.reads = reads;
+        this.fetchesAtStart = reads.fetches(Fences.committingGroup(request));
         this.flow = flow;
         this.call = call;
         this.partition = partition;
@@ -233,13 +239,7 @@ final class FilteredFetch implements Poll {
         if (group != null) {
             leader.filtered().add(group, request.getOffset(), header.getNextOffset(), from -> countPassing(sent, from));
         }
-        leader.leader()
-                .reads()
-                .fetched(
-                        Fences.committingGroup(request),
-                        request.getOffset(),
-                        header.getNextOffset(),
-                        dropped(sent, header.getNextOffset()));
+        noteForLedger(sent, header.getNextOffset());
         if (!sent.isEmpty()) {
             QueueEntry last = sent.get(sent.size() - 1);
             int slot = passing.get(sent.size() - 1).previousSetBit(last.count() - 1);
@@ -251,6 +251,17 @@ final class FilteredFetch implements Poll {
             leader.counted().pulled(request.getMetricsGroup(), cut.messages(), cut.bytes());
         }
         leader.answerWithBatches(call, header.build(), sent);
+    }
+
+    /** A classic member's long poll is not cancelled when it gives up its queue, and can end after the next owner's fetches. */
+    private void noteForLedger(List<QueueEntry> sent, long end) {
+        String group = Fences.committingGroup(request);
+        if (reads.fetches(group) != fetchesAtStart
+                || request.getFence().getClassic().getFilters().getSplit()) {
+            reads.fetchedBesideOthers(group, request.getOffset(), end, dropped(sent, end));
+        } else {
+            reads.fetched(group, request.getOffset(), end, dropped(sent, end));
+        }
     }
 
     /** The offsets up to {@code end} that did not pass: exactly for the first few runs, and as one count for the others. */

@@ -16,6 +16,17 @@ public record Tally(Disposition disposition, long first, long end, long count) {
         return new Tally(disposition, first, end, other);
     }
 
+    /** The offsets that are certain to be counted by both. */
+    public Tally intersect(Tally other) {
+        long from = Math.max(first, other.first);
+        long to = Math.max(from, Math.min(end, other.end));
+        return new Tally(disposition, from, to, Math.max(0, to - from - uncounted() - other.uncounted()));
+    }
+
+    private long uncounted() {
+        return end - first - count;
+    }
+
     public Tally plus(Tally other) {
         return new Tally(disposition, Math.min(first, other.first), Math.max(end, other.end), count + other.count);
     }
