@@ -33,9 +33,14 @@ class BrokerAssignmentTest {
         DefaultMQPushConsumer second = clients.pushConsumer(group, topic.name(), "paid");
         first.setClientRebalance(false);
         second.setClientRebalance(false);
+        // Alone, the first would begin to take all queues, one by one, and could repeat a message of the second's.
+        first.suspend();
+        second.suspend();
         List<MessageExt> ofFirst = collect(first);
         List<MessageExt> ofSecond = collect(second);
         clients.awaitMembers(first, 2);
+        first.resume();
+        second.resume();
         await(
                 "two queues and one",
                 () -> topic.takenBy(first).size() * topic.takenBy(second).size() == 2);
