@@ -99,7 +99,10 @@ public final class Clients implements AutoCloseable {
         return received;
     }
 
-    /** Waits until every node lists that many members of the consumer's group. Nodes learn of each other's clients with a delay. */
+    /**
+     * Waits until every node lists that many members of the consumer's group. Nodes learn of each other's clients with a delay.
+     * While their lists differ, a member may take a queue, drop it and take it again, which repeats messages.
+     */
     @SuppressWarnings("deprecation") // the only way to ask a given node
     public void awaitMembers(DefaultMQPushConsumer consumer, int count) throws Exception {
         if (!Broker.isRaftMq()) {

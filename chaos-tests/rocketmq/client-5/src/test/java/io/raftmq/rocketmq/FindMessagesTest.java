@@ -90,6 +90,8 @@ class FindMessagesTest {
 
     @Test
     void mqadminSendsAndPrintsMessages() throws Exception {
+        // This waits for the new topic's elections, which can outlast the command's fixed send timeout of 3 s.
+        f.admin.examineTopicStats(f.topic);
         assertThat(run(new SendMessageCommand(), "-t " + f.topic + " -p hello -b " + f.broker + " -i 1"))
                 .contains("SEND_OK");
 

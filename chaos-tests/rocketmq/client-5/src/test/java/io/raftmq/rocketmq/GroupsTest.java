@@ -46,9 +46,14 @@ class GroupsTest {
         String group = name("billing");
         DefaultMQPushConsumer first = clients.pushConsumer(group, topic.name(), "a || b");
         DefaultMQPushConsumer second = clients.pushConsumer(group, topic.name(), "a || b");
+        // A member that rebalances while it is alone takes all queues, and may read them beside their next owner.
+        first.suspend();
+        second.suspend();
         List<MessageExt> ofFirst = collect(first);
         List<MessageExt> ofSecond = collect(second);
         clients.awaitMembers(first, 2);
+        first.resume();
+        second.resume();
         await(
                 "two queues each",
                 () -> topic.takenBy(first).size() == 2 && topic.takenBy(second).size() == 2);
@@ -57,6 +62,7 @@ class GroupsTest {
         await("two messages each", () -> ofFirst.size() == 2 && ofSecond.size() == 2);
         topic.awaitConsumed(second);
         second.shutdown();
+        clients.awaitMembers(first, 1);
         sent.addAll(topic.sendToAll("b"));
         await("the later messages", () -> bodies(ofFirst).containsAll(sent.subList(4, 8)));
         topic.awaitConsumed(first);
@@ -78,7 +84,10 @@ class GroupsTest {
 
         topic.send("paid", "next");
         DefaultMQPushConsumer after = clients.pushConsumer(group, topic.name(), "*");
+        after.suspend();
         List<MessageExt> late = collect(after);
+        clients.awaitMembers(after, 1);
+        after.resume();
         await("the next message", () -> bodies(late).contains("next"));
         topic.awaitConsumed(after);
         assertThat(bodies(late)).containsExactly("next");

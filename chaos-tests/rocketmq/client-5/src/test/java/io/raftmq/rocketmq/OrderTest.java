@@ -103,6 +103,7 @@ class OrderTest {
                 "one queue each",
                 () -> topic.takenBy(first).size() == 1 && topic.takenBy(second).size() == 1);
         first.shutdown();
+        clients.awaitMembers(second, 1);
         await("both queues", () -> topic.takenBy(second).size() == 2);
         sent.addAll(topic.sendToAll("step"));
         await("four messages", () -> received.size() >= 4);
@@ -120,9 +121,10 @@ class OrderTest {
         collect(dead);
         await("the queue", () -> topic.takenBy(dead).size() == 1);
         long lockedMs = System.currentTimeMillis();
-        // A concurrent consumer does not unlock when it shuts down.
-        assertThat(dead.getDefaultMQPushConsumerImpl().getRebalanceImpl().lock(topic.first()))
-                .isTrue();
+        // A concurrent consumer does not unlock when it shuts down. The client gives a lock request only 1 s.
+        await(
+                "the lock",
+                () -> dead.getDefaultMQPushConsumerImpl().getRebalanceImpl().lock(topic.first()));
         dead.shutdown();
 
         topic.send("step", "one");

@@ -144,6 +144,7 @@ class RetryTest {
     @Test
     void aNativeMessageIsRetriedAndNativeClientsReadTheDeadLetter(@TempDir Path dir) throws Exception {
         assumeTrue(Broker.isRaftMq(), "needs a native client");
+        createGroupTopic("%RETRY%");
         Path line = Files.writeString(dir.resolve("line"), "from-native\n");
         Broker.shared().raftmq("topic", "create", topic, "--partitions", "1");
         Broker.shared()
@@ -161,11 +162,15 @@ class RetryTest {
      * copy with the default level, so tests of exact levels and counts create the topics first.
      */
     private void createGroupTopics() throws Exception {
+        createGroupTopic("%RETRY%");
+        createGroupTopic("%DLQ%");
+    }
+
+    private void createGroupTopic(String prefix) throws Exception {
         if (Broker.isRaftMq()) {
             DefaultMQProducer producer = clients.producer();
             producer.setRetryTimesWhenSendFailed(15);
-            producer.send(message("%RETRY%" + group, "filler", "filler"));
-            producer.send(message("%DLQ%" + group, "filler", "filler"));
+            producer.send(message(prefix + group, "filler", "filler"));
         }
     }
 

@@ -85,8 +85,6 @@ class ReusedOffsetsTest {
             broker.recover(2, "--lost-nodes", "1", "--confirm");
             broker.cluster("restart", "2");
             produce(broker, TOPIC, "new-0", "new-1", "new-2");
-            broker.raftmq("topic", "create", FORGOTTEN, "--partitions", "1");
-            produce(broker, FORGOTTEN, "again-0", "again-1");
 
             MessageExt lost = List.copyOf(billed).stream()
                     .filter(message -> message.getTopic().equals(TOPIC))
@@ -106,6 +104,9 @@ class ReusedOffsetsTest {
                 throw new AssertionError("the new message at its offset was sent back");
             });
 
+            // After the send-back: a recreated topic leads to an offset reset, which resumes a suspended consumer.
+            broker.raftmq("topic", "create", FORGOTTEN, "--partitions", "1");
+            produce(broker, FORGOTTEN, "again-0", "again-1");
             clustering.resume();
             broadcasting.resume();
             lite.resume(queues);

@@ -64,6 +64,11 @@ class TierOutageTest {
             assertThat(empty.getNextBeginOffset()).isZero();
             assertThatThrownBy(() -> admin.viewMessage(topic.name(), offsetId)).hasMessageContaining("BUSY");
 
+            // The client sends its own copy, which also creates the retry topic.
+            tail.getDefaultMQPushConsumerImpl()
+                    .getmQClientFactory()
+                    .getDefaultMQProducer()
+                    .setSendMsgTimeout(30_000);
             tail.sendMessageBack(seed, 0);
             topic.send("paid", "new");
             await("the retry", () -> atTail.stream().anyMatch(message -> message.getReconsumeTimes() == 1));
