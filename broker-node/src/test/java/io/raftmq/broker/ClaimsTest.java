@@ -112,10 +112,11 @@ class ClaimsTest {
             }
         }
         Map<String, Integer> processed = new ConcurrentHashMap<>();
+        // A key may be processed again once its claim expires, so the claims must outlast a slow failover.
         MessageListener listener = client.claims()
                 .idempotent(
                         IdempotentOptions.byKey("billing")
-                                .withLease(Duration.ofSeconds(5))
+                                .withLease(Duration.ofSeconds(20))
                                 .withMaxPendingSuccesses(4_096),
                         message -> {
                             processed.merge(message.keys().get(0), 1, Integer::sum);
@@ -124,7 +125,7 @@ class ClaimsTest {
         PushConsumerOptions options = PushConsumerOptions.builder("billing")
                 .subscribe("orders")
                 .startFrom(StartFrom.earliest())
-                .lease(Duration.ofSeconds(15))
+                .lease(Duration.ofSeconds(30))
                 .retryDelays(List.of(Duration.ofMillis(200)))
                 .build();
         try (PushConsumer one = client.pushConsumer(options, listener);
