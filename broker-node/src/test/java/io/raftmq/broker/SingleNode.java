@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import com.google.protobuf.MessageLite;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.net.ProcessPauses;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.ErrorCode;
@@ -70,12 +71,15 @@ final class SingleNode implements AutoCloseable {
         return probe.ask(api, header);
     }
 
-    /** Sends one body outside of any sequence. */
+    /** Sends one body outside of any sequence. Like a producer, it resends what the node refuses after a pause of the process. */
     WireProbe.Reply send(long uid, byte[] body) throws IOException {
-        return probe.ask(
-                ApiKey.PRODUCE,
-                ProduceRequest.newBuilder().setTopicUid(uid).build(),
-                WireProbe.batch(BatchHeader.NO_PRODUCER, 0, body));
+        ProduceRequest request = ProduceRequest.newBuilder().setTopicUid(uid).build();
+        byte[] batch = WireProbe.batch(BatchHeader.NO_PRODUCER, 0, body);
+        WireProbe.Reply reply;
+        do {
+            reply = probe.ask(ApiKey.PRODUCE, request, batch);
+        } while (reply.failed() && reply.failure().equals(ProcessPauses.refusal()));
+        return reply;
     }
 
     /** Sends one body, which is stored; answers its offset. */
