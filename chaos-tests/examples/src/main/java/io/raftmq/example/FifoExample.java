@@ -1,12 +1,14 @@
 package io.raftmq.example;
 
 import io.raftmq.client.ConsumeResult;
+import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
 import io.raftmq.client.PushConsumer;
 import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.StartFrom;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class FifoExample implements AutoCloseable {
     private static final String TOPIC = "movements";
+    private static final String GROUP = "bookkeeping";
 
     private final Producer producer;
     private final PushConsumer bookkeeper;
@@ -29,9 +32,16 @@ public final class FifoExample implements AutoCloseable {
     private final Set<String> locked = ConcurrentHashMap.newKeySet();
 
     public FifoExample(RaftMqClient client) {
+        // By default a movement would be dead-lettered after its last attempt, and the next one would overtake it.
+        client.admin()
+                .alterGroup(
+                        GROUP,
+                        GroupSettings.unchanged()
+                                .withRetry(RetryPolicy.fixed(Duration.ofMillis(50)))
+                                .withWhenExhausted(GroupSettings.WhenExhausted.BLOCK));
         producer = client.producer();
         bookkeeper = client.pushConsumer(
-                PushConsumerOptions.builder("bookkeeping")
+                PushConsumerOptions.builder(GROUP)
                         .subscribe(TOPIC)
                         .startFrom(StartFrom.earliest())
                         .build(),
@@ -48,7 +58,7 @@ public final class FifoExample implements AutoCloseable {
     private ConsumeResult book(MessageView movement) {
         String account = Objects.requireNonNull(movement.messageGroup());
         if (locked.contains(account)) {
-            return ConsumeResult.retryAfter(Duration.ofMillis(50)); // what follows in this account waits too
+            return ConsumeResult.RETRY; // what follows in this account waits too
         }
         books.computeIfAbsent(account, key -> new CopyOnWriteArrayList<>()).add(movement.bodyAsString());
         return ConsumeResult.SUCCESS;

@@ -62,6 +62,8 @@ class MessageExamplesTest {
 
     private static void eachAccountKeepsItsOrder(RaftMqClient client) {
         client.admin().createTopic("movements", 1, TopicSettings.defaults());
+        // So the lock outlasts the attempts, however short it is.
+        client.admin().alterGroup("bookkeeping", GroupSettings.unchanged().withMaxAttempts(1));
         try (FifoExample bank = new FifoExample(client)) {
             bank.lock("anna");
             for (String movement : List.of("+100", "-30", "+5")) {
