@@ -12,11 +12,13 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
 import org.openqa.selenium.JavascriptException;
 import org.openqa.selenium.NoSuchElementException;
 import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -28,6 +30,10 @@ import org.openqa.selenium.remote.RemoteWebDriver;
 public final class Browser implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Duration POLL = Duration.ofMillis(50);
+    /** The driver has no exception type for a command during which the next page replaced the current one. */
+    private static final Pattern NAVIGATED = Pattern.compile(
+            "aborted by navigation|no such execution context|Cannot find context|does not belong to the document");
+
     private final ChromeDriverService service;
     private final RemoteWebDriver driver;
 
@@ -100,7 +106,7 @@ public final class Browser implements AutoCloseable {
         use(selector, WebElement::click);
     }
 
-    /** Clicks without the mouse, which would miss if a refresh moved or replaced the element just then. */
+    /** Clicks without the mouse, which would miss if a refresh or a dialog's growing command line moved the element just then. */
     public void press(String selector) {
         use(selector, element -> run("arguments[0].click()", element));
     }
@@ -144,6 +150,11 @@ public final class Browser implements AutoCloseable {
             return condition.getAsBoolean();
         } catch (NoSuchElementException | StaleElementReferenceException | JavascriptException loading) {
             return false;
+        } catch (WebDriverException e) {
+            if (NAVIGATED.matcher(String.valueOf(e.getRawMessage())).find()) {
+                return false;
+            }
+            throw e;
         }
     }
 

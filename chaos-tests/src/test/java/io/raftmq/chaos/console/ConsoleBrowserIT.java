@@ -104,10 +104,10 @@ class ConsoleBrowserIT {
             browser.type("#search-key", "order-17\n");
             browser.awaitText("#messages", "order-17");
             assertThat(browser.count("#messages [data-row]")).isEqualTo(1);
-            browser.click("#messages [data-row] a");
+            browser.press("#messages [data-row] a");
             browser.awaitText("[data-timeline=billing] h2", "Acknowledged");
             assertThat(browser.text("[data-timeline=billing] li")).containsSubsequence("Delivered", "Acknowledged");
-            browser.click("[data-timeline=billing] [data-action=message-redeliver]");
+            browser.press("[data-timeline=billing] [data-action=message-redeliver]");
             browser.awaitText("dialog .command", "raftmq message redeliver " + id + " --group billing");
             submit("will be redelivered");
             browser.awaitText("[data-timeline=billing] li", "Redelivery requested");
@@ -121,14 +121,14 @@ class ConsoleBrowserIT {
         try (SimpleConsumer consumer = consumer("workers", "jobs")) {
             receive(consumer, 3).forEach(message -> consumer.reject(message, "no such account"));
             openAsBoss(2, "/dead-letters");
-            browser.click("[data-row=workers] a");
+            browser.press("[data-row=workers] a");
             browser.awaitText("#letters", "no such account");
-            browser.click("[data-row='" + ids.get(1) + "'] input");
-            browser.click("[data-action=dead-letters-resend]");
+            browser.press("[data-row='" + ids.get(1) + "'] input");
+            browser.press("[data-action=dead-letters-resend]");
             submit("resent: 1");
             assertThat(receive(consumer, 1)).extracting(MessageView::id).containsExactly(ids.get(1));
             browser.await("two are left", () -> browser.count("#letters [data-row]") == 2);
-            browser.click("[data-action=dead-letters-resend]");
+            browser.press("[data-action=dead-letters-resend]");
             browser.type("#field-rate", "1");
             submit("resent: 2");
             assertThat(receive(consumer, 2))
@@ -145,11 +145,11 @@ class ConsoleBrowserIT {
             consumer.ack(receive(consumer, 2));
         }
         openAsBoss(3, "/groups");
-        browser.click("[data-row=audit] a");
-        browser.click("[data-action=group-reset]");
+        browser.press("[data-row=audit] a");
+        browser.press("[data-action=group-reset]");
         browser.type("#field-to", "earliest");
         browser.awaitText("dialog .command", "raftmq group reset-offset audit --topic events --to earliest");
-        browser.click("#action-preview");
+        browser.press("#action-preview");
         browser.await("the preview", () -> browser.count("#preview td") > 0);
         assertThat(browser.text("#preview td").split("\\s+")).containsExactly("0", "2", "0", "0", "2");
         browser.type("#field-confirm", "adit\n");
@@ -158,7 +158,7 @@ class ConsoleBrowserIT {
                 () -> browser.run("return document.getElementById('field-confirm').value")
                         .equals(""));
         browser.type("#field-confirm", "adit");
-        browser.click("#action-submit");
+        browser.press("#action-submit");
         browser.awaitText("dialog .notice", "does not match");
         assertThat(client.admin().groupProgress("audit", "events").get(0).lag()).isZero();
         browser.type("#field-confirm", "audit");
@@ -181,7 +181,7 @@ class ConsoleBrowserIT {
         browser.click("[data-action=message-send]");
         browser.type("#field-topic", "payments");
         browser.type("#field-body", "forged");
-        browser.click("#action-submit");
+        browser.press("#action-submit");
         browser.awaitText("dialog .notice.bad", "may neither send to topic payments");
         browser.click("dialog [data-close]");
         browser.click("#logout");
@@ -219,7 +219,7 @@ class ConsoleBrowserIT {
         browser.awaitText("#messages", "<img class=injected");
         assertThat(browser.text("#messages")).contains("<i class=injected>", "<b>key");
         assertThat(browser.count(".injected")).isZero();
-        browser.click("#messages [data-row] a");
+        browser.press("#messages [data-row] a");
         browser.awaitText("#body-text", markup);
         assertThat(browser.text("#properties")).contains(markup);
         assertThat(browser.count(".injected, main script")).isZero();
@@ -273,7 +273,7 @@ class ConsoleBrowserIT {
     }
 
     private static void submit(String result) {
-        browser.click("#action-submit");
+        browser.press("#action-submit");
         browser.awaitText("#action-result", result);
         browser.click("#action-done");
     }

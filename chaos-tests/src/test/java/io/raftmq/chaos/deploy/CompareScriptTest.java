@@ -33,6 +33,10 @@ class CompareScriptTest {
             wait
             """;
 
+    /** Shared, so that the load generator is compiled only once. */
+    @TempDir
+    static Path peers;
+
     @TempDir
     Path home;
 
@@ -103,7 +107,7 @@ class CompareScriptTest {
         compare.environment()
                 .putAll(Map.of(
                         "JAVA_HOME", home.toString(),
-                        "PEERS_HOME", home.toString(),
+                        "PEERS_HOME", peers.toString(),
                         "RAFTMQ_LIB", jars().toString(),
                         "RAFTMQ_NO_BUILD", "yes"));
         return compare.redirectErrorStream(true)

@@ -52,9 +52,10 @@ final class ControlPlane implements AutoCloseable {
         Shell shell = shell("default", directory);
         String etcd = "http://127.0.0.1:" + (port + 1);
         String peer = "http://127.0.0.1:" + (port + 2);
+        // etcd fails a write after 7 s, and an fsync can take longer beside the other tests.
         servers.add(shell.start("exec etcd --data-dir=etcd --listen-client-urls=" + etcd + " --advertise-client-urls="
                 + etcd + " --listen-peer-urls=" + peer + " --initial-advertise-peer-urls=" + peer
-                + " --initial-cluster=default=" + peer));
+                + " --initial-cluster=default=" + peer + " --unsafe-no-fsync"));
         Shell.Running api = shell.start("exec kube-apiserver --etcd-servers=" + etcd + " --secure-port=" + port
                 + " --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --endpoint-reconciler-type=none"
                 + " --cert-dir=certificates --token-auth-file=tokens.csv --service-cluster-ip-range=10.96.0.0/24"

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ class LostMajorityIT {
     private ProcessCluster cluster;
 
     @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES) // starts many JVMs in turn, beside other lanes
     void whatIsLostLiesBeyondTheReportedPoint() throws Exception {
         try (ProcessCluster started = ProcessCluster.of(directory, 3)) {
             cluster = started;
