@@ -26,7 +26,9 @@ final class GuardedGateway implements AutoCloseable {
     static final String KEY = "the-key-of-this-test-cluster-0123456789";
     static final char[] PASSWORD = "correct horse".toCharArray();
 
-    final BrokerNode node;
+    /** Null once closed: a static field of a test class would keep its direct buffers until the last test. */
+    BrokerNode node;
+
     private final RaftMqClient root;
 
     /** @param keys the lines of the key file */
@@ -123,5 +125,6 @@ final class GuardedGateway implements AutoCloseable {
     public void close() {
         root.close();
         node.close();
+        node = null;
     }
 }

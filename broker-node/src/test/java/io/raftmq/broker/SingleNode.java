@@ -23,7 +23,9 @@ import java.util.List;
 
 /** A cluster of one node and one connection to it, with the requests that tests make most. */
 final class SingleNode implements AutoCloseable {
-    final BrokerNode node;
+    /** Null once closed: a static field of a test class would keep its direct buffers until the last test. */
+    BrokerNode node;
+
     final WireProbe probe;
 
     private SingleNode(BrokerNode node) throws IOException {
@@ -152,5 +154,6 @@ final class SingleNode implements AutoCloseable {
     public void close() throws IOException {
         probe.close();
         node.close();
+        node = null;
     }
 }

@@ -38,6 +38,7 @@ class TierAdminTest {
     @AfterAll
     static void stop() {
         tier.close();
+        node = null;
     }
 
     private static String cli(int exit, String command) {
