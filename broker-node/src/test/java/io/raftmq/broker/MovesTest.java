@@ -2,6 +2,8 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.admin.LeaderlessLines;
+import io.raftmq.broker.admin.NodeView;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.DrainNodeRequest;
@@ -59,6 +61,14 @@ class MovesTest {
         }
         int count = sent.join();
         Nodes.await("another leads", () -> cluster.leaderOf(uid) != from);
+        NodeView left = cluster.node(from).view();
+        Nodes.await(
+                "the old leader knows",
+                () -> left.meta().image().partitions().values().stream()
+                        .noneMatch(partition -> partition.touches(from)));
+        assertThat(LeaderlessLines.of(left))
+                .as("while it keeps the departed replica")
+                .isEmpty();
         assertThat(cluster.fetchAll(uid)).containsExactlyElementsOf(TestCluster.bodies(count));
 
         // The copy on the newcomer is whole: with one of the others gone it is needed for every commit.

@@ -96,13 +96,24 @@ public record NodeView(
         return partitions.all().stream().filter(this::lacksLeader).count();
     }
 
-    /** A standby copy does not count: in an idle partition it hears from the leader only with the next, rare heartbeat. */
+    /**
+     * A departed replica does not count, since no leader contacts it. Nor does a standby copy: in an idle partition it hears from
+     * the leader only with the next, rare heartbeat.
+     */
     boolean lacksLeader(PartitionRuntime replica) {
         RaftGroup group = replica.group();
         return !Availability.hasLeader(replica)
+                && !(group != null && hasDeparted(group))
                 && !(group != null
                         && meta.image().isStandby(config.nodeId())
                         && !group.membership().voters().contains(group.self()));
+    }
+
+    private boolean hasDeparted(RaftGroup group) {
+        return meta.image()
+                .partition(group.id())
+                .filter(partition -> !partition.belongsTo(group.self()))
+                .isPresent();
     }
 
     /** A new replica of a partition that has lost its majority, such as one that release 0.2.0 left offline. */
