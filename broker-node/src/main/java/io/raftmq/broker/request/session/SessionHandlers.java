@@ -10,6 +10,7 @@ import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.PingRequest;
 import io.raftmq.client.wire.proto.PingResponse;
+import io.raftmq.client.wire.proto.RecoverRequest;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -25,12 +26,17 @@ public final class SessionHandlers {
         table.put(ApiKey.PING, SessionHandlers::ping);
         table.put(ApiKey.AUTHENTICATE, new AuthenticateHandler(access));
         table.put(ApiKey.INQUIRE, new InquireHandler(identity));
-        table.put(
-                ApiKey.RECOVER,
-                (call, request) -> call.fail(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "node " + config.nodeId()
-                                + " is not waiting for a recovery: stop it, and run raftmq recover --wait there"));
+        table.put(ApiKey.RECOVER, (call, request) -> refuseRecovery(call, request, config.nodeId()));
+    }
+
+    private static void refuseRecovery(Call call, RecoverRequest request, int node) {
+        if (request.getAttempt() != 0) {
+            call.fail(ErrorCode.NOT_READY, "node " + node + " has left the promotion: repeat the command");
+        } else {
+            call.fail(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "node " + node + " is not waiting for a recovery: stop it, and run raftmq recover --wait there");
+        }
     }
 
     private static void ping(Call call, PingRequest request) {

@@ -4,6 +4,7 @@ import com.google.protobuf.Parser;
 import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.PingRequest;
 import io.raftmq.client.wire.proto.RecoverRequest;
 import io.raftmq.client.wire.proto.RecoverStep;
@@ -126,6 +127,13 @@ public final class RemoteSurvivor implements Survivor {
         try {
             return join(response);
         } catch (PeerFailureException failure) {
+            if (attempt != 0
+                    && failure.code() == ErrorCode.NOT_READY
+                    && !failure.isSilence()
+                    && !failure.isStranger()) {
+                throw RecoveryException.unreachable(
+                        address + ": " + failure.getMessage()); // it restarted or lost the lease
+            }
             throw failure.isSilence()
                     ? RecoveryException.unreachable(String.valueOf(failure.getMessage()))
                     : new RecoveryException(address + ": " + failure.getMessage());

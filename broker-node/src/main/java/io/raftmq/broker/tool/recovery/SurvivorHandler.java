@@ -51,6 +51,8 @@ public final class SurvivorHandler implements ApiHandler<RecoverRequest> {
         Request request = waiting.poll(wait.toMillis(), TimeUnit.MILLISECONDS);
         if (request != null && holdsLease.test(request.header().getAttempt())) {
             answer(request, survivor);
+        } else if (request != null && request.header().getAttempt() != 0) {
+            request.call().fail(ErrorCode.NOT_READY, "this node has left the promotion: repeat the command");
         } else if (request != null) {
             request.call().fail(ErrorCode.INVALID_ARGUMENT, "this node is paused for another raftmq site promote");
         }
