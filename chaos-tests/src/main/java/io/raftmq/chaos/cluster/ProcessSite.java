@@ -57,7 +57,10 @@ public record ProcessSite(ProcessCluster cluster, String name, List<Integer> nod
         }
     }
 
-    /** Waits until this site has applied what the other has applied now, in every Raft group. All nodes must be running. */
+    /**
+     * Waits until this site has applied what the other has applied now. All nodes must be running. A new partition counts once it
+     * has acknowledged a request.
+     */
     public void awaitCopyOf(ProcessSite active) {
         Map<String, Long> missing = active.appliedIndexes();
         Deadline.await(

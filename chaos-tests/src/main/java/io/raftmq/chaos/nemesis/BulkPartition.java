@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** One partition with a large log, as faults see and steer it. Who leads is asked of the nodes: the metadata learns it later. */
 final class BulkPartition {
@@ -95,6 +96,20 @@ final class BulkPartition {
 
     void awaitPlaced(List<Integer> voters) {
         nodes.await(group + " has moved to " + voters, () -> operator.placed(where, Set.copyOf(voters)));
+    }
+
+    /** Waits for a running replica on another node. One that has departed and is about to be erased does not count. */
+    int awaitNewcomer(List<Integer> before) {
+        AtomicInteger newcomer = new AtomicInteger();
+        nodes.await("another node copies " + group, () -> {
+            described().stream()
+                    .flatMap(now -> Stream.concat(now.targetReplicas().stream(), now.replicas().stream()))
+                    .filter(node -> !before.contains(node) && nodes.up().contains(node) && applied(node) >= 0)
+                    .findFirst()
+                    .ifPresent(newcomer::set);
+            return newcomer.get() > 0;
+        });
+        return newcomer.get();
     }
 
     /** The node's applied index; -1 while it has no replica running. */

@@ -70,8 +70,7 @@ final class OutageFaults {
         loss.prove(nodes.kill(lost)).prove(nodes.wipe(lost));
         nodes.awaitServed();
         nodes.await("the drain of node " + lost + " is accepted", () -> operator.drain(lost));
-        nodes.await("another node copies " + partition.group(), () -> newcomer(partition, before) > 0);
-        FaultLog.Entry kill = partition.killLeaderDuringCopy(newcomer(partition, before), 0);
+        FaultLog.Entry kill = partition.killLeaderDuringCopy(partition.awaitNewcomer(before), 0);
         nodes.launch(kill.node());
         nodes.awaitServed();
         kill.end();
@@ -79,13 +78,6 @@ final class OutageFaults {
         loss.prove(true, "it was drained and removed while it was down").end();
         nodes.launch(lost);
         nodes.awaitRefilled(lost);
-    }
-
-    private int newcomer(BulkPartition partition, List<Integer> before) {
-        return nodes.up().stream()
-                .filter(node -> !before.contains(node) && partition.applied(node) >= 0)
-                .findFirst()
-                .orElse(0);
     }
 
     private FaultLog.Entry fallBehind(FaultKind kind, BulkPartition partition, int follower) {

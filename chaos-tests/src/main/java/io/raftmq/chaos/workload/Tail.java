@@ -7,9 +7,11 @@ import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 
 /** Follows all partitions of a topic from their first offsets on. One thread reads; another may ask how much is left. */
 final class Tail implements AutoCloseable {
@@ -49,6 +51,15 @@ final class Tail implements AutoCloseable {
     long left() {
         return positions.entrySet().stream()
                 .mapToLong(entry -> ends.endOffset(entry.getKey()) - entry.getValue())
+                .sum();
+    }
+
+    /** As {@link #left}, but only up to the ends at this call, so that it reaches 0 while sends continue. */
+    LongSupplier leftOfCurrent() {
+        Map<TopicPartition, Long> current = new HashMap<>();
+        positions.keySet().forEach(partition -> current.put(partition, ends.endOffset(partition)));
+        return () -> current.entrySet().stream()
+                .mapToLong(end -> Math.max(0, end.getValue() - positions.getOrDefault(end.getKey(), 0L)))
                 .sum();
     }
 

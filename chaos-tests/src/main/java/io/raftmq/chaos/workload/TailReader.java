@@ -8,6 +8,7 @@ import io.raftmq.client.RaftMqClient;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.function.LongSupplier;
 
 /** Reads all partitions of a topic as they grow, across whatever happens to their leaders, and writes down what it saw. */
 public final class TailReader implements AutoCloseable {
@@ -41,10 +42,11 @@ public final class TailReader implements AutoCloseable {
     @Override
     public void close() {
         try {
+            LongSupplier left = tail.leftOfCurrent();
             Deadline.await(
                     ARRIVES,
-                    () -> reading.isDone() || tail.left() == 0,
-                    () -> "the tail reader has read everything except " + tail.left());
+                    () -> reading.isDone() || left.getAsLong() == 0,
+                    () -> "the tail reader has read everything except " + left.getAsLong());
         } finally {
             running = false;
             awaitEnd();

@@ -126,7 +126,8 @@ class TierIT {
         workloads.add(WorkloadKind.LOG.at(site));
         WORKLOADS.forEach(kind -> workloads.add(kind.at(site)));
         workloads.forEach(Workload::start);
-        for (String topic : client.admin().listTopics()) {
+        for (String topic :
+                workloads.stream().flatMap(each -> each.topics().stream()).toList()) {
             topicsByUid.put(
                     client.admin().alterTopic(topic, Site.PARTITIONS, TIERED).uid(), topic);
         }
