@@ -65,6 +65,9 @@ public final class BrokerNode implements AutoCloseable {
     private volatile @Nullable GatewayServices services;
     private volatile Runnable beforeRecoveryWrite = () -> {};
 
+    /** Set even if the fence file cannot be written. */
+    private volatile boolean fenced;
+
     /**
      * Creates a node without starting it.
      *
@@ -184,8 +187,13 @@ public final class BrokerNode implements AutoCloseable {
         beforeRecoveryWrite = hook;
     }
 
-    private boolean isFenced() {
-        return new RecoveryFiles(config.dataDir()).isFenced();
+    boolean isFenced() {
+        return fenced || new RecoveryFiles(config.dataDir()).isFenced();
+    }
+
+    private void stopFenced(String reason) {
+        fenced = true;
+        stopNode.accept(reason);
     }
 
     private void endPromotion() {
@@ -278,7 +286,8 @@ public final class BrokerNode implements AutoCloseable {
             String clusterId = directory.identity().clusterId();
             network.links().joined(clusterId);
             NodeAssembly.Storage storage = assembly.openStorage(network, faults);
-            new FenceWatch(config, clusterId, storage.meta(), network.links(), stopNode).start(storage.timer());
+            new FenceWatch(config, clusterId, storage.meta(), network.links(), BrokerNode.this::stopFenced)
+                    .start(storage.timer());
             NodeAssembly.Hosting hosting = assembly.hostPartitions(network, storage, registration, stopNode);
             view = hosting.view();
             if (http != null) {

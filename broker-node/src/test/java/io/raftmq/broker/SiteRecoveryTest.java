@@ -59,6 +59,7 @@ final class SiteRecoveryTest {
             assertThat(recover(2, "1")).contains("new active site: b").containsPattern("orders +0 +uncertain +2 +2 ");
             assertThat(reported(2, "orders").get("firstReusedOffset").asLong()).isEqualTo(3);
             cluster.start(2);
+            Files.createDirectory(cluster.directory(1).resolve("fenced.new")); // the fence cannot be written
             assertFenced(1);
             assertThat(dump(1, "orders", 3)).containsExactly(3, 4);
             Files.move(cluster.directory(1), dir.resolve("lost"));
@@ -268,6 +269,7 @@ final class SiteRecoveryTest {
                 stopped::complete)) {
             old.start();
             Nodes.await("the old node stops", stopped::isDone);
+            assertThat(old.isFenced()).as("it stops without a drain").isTrue();
         }
         assertThat(stopped.join()).contains("is fenced");
     }
