@@ -1,8 +1,10 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.Admin;
+import io.raftmq.client.FailureCode;
 import io.raftmq.client.MoveProgress;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.admin.SiteCalls;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.doctor.SiteStatus;
@@ -66,8 +68,23 @@ final class SiteCommand {
             root.print(Shown.of(
                     done ? "site " + site + " is active" : "switching to site " + site,
                     SiteJson.SWITCH.json(new SiteJson.Switch(site, done))));
+        } catch (RaftMqException e) {
+            throw ExitCodes.of(e) == ExitCodes.UNREACHABLE ? withoutLeader(e) : e;
         }
         return ExitCodes.OK;
+    }
+
+    private static RaftMqException withoutLeader(RaftMqException cause) {
+        String detail = cause.code() == FailureCode.NOT_META_LEADER
+                ? "no metadata leader"
+                : String.valueOf(cause.getMessage()).replace(cause.code() + ": ", "");
+        return new RaftMqException(
+                cause.code(),
+                cause.retryable(),
+                cause.outcomeUnknown(),
+                "a switch needs both sites, but the active site does not respond or has no majority (" + detail
+                        + "). Check with raftmq site status; if that site is lost, use raftmq site promote",
+                cause);
     }
 
     @Command(description = "Removes the nodes of a standby site that is down for good.")

@@ -38,7 +38,7 @@ final class SiteRules {
         }
         records.addAll(MoveQueueRules.toActiveSite(after));
         SiteResponse answer = progress(after);
-        return new Decision(request.getDryRun() ? List.of() : records, committed -> answer);
+        return new Decision(records, committed -> answer);
     }
 
     static Decision remove(SiteRequest request, MetadataImage image, LeaderMemory memory, long now) {
@@ -65,7 +65,7 @@ final class SiteRules {
         image.partitions().values().stream()
                 .filter(partition -> !partition.standbys().isEmpty())
                 .forEach(partition -> records.add(SiteValues.targeted(partition.id(), List.of())));
-        return new Decision(request.getDryRun() ? List.of() : records, committed -> answer.build());
+        return new Decision(records, committed -> answer.build());
     }
 
     /** @param image includes the moves of this round, so that a partition's voters and standby copies change in one entry */

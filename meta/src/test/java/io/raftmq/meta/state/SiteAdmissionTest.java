@@ -99,13 +99,12 @@ final class SiteAdmissionTest {
     void onlyADeadStandbySiteCanBeRemoved() {
         SiteWorld sites = new SiteWorld(1, 2).withTopic(3);
         sites.kill(2);
-        assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> remove(sites, "a", false)))
+        assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> remove(sites, "a")))
                 .hasMessageContaining("the active site");
-        assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> remove(sites, "b", false)))
+        assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> remove(sites, "b")))
                 .hasMessageContaining("node 3 is alive");
         sites.kill(3);
-        assertThat(remove(sites, "b", true)).containsExactly(2, 3);
-        assertThat(remove(sites, "b", false)).containsExactly(2, 3);
+        assertThat(remove(sites, "b")).containsExactly(2, 3);
         sites.settle();
         assertThat(sites.image().nodes().keySet()).containsExactly(1);
         assertThat(sites.partitions()).noneMatch(partition -> partition.touches(2) || partition.touches(3));
@@ -126,9 +125,8 @@ final class SiteAdmissionTest {
         assertThat(sites.image().sites()).isEqualTo(new Sites("a", "", false));
     }
 
-    private static List<Integer> remove(SiteWorld sites, String site, boolean dryRun) {
-        SiteRequest request =
-                SiteRequest.newBuilder().setSite(site).setDryRun(dryRun).build();
+    private static List<Integer> remove(SiteWorld sites, String site) {
+        SiteRequest request = SiteRequest.newBuilder().setSite(site).build();
         return ((SiteResponse) sites.world.ask(ApiKey.REMOVE_SITE, request)).getRemovedNodesList();
     }
 }

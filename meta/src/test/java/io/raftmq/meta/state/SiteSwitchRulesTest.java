@@ -9,7 +9,6 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.DrainNodeRequest;
 import io.raftmq.client.wire.proto.MovePartitionRequest;
 import io.raftmq.client.wire.proto.RebalanceRequest;
-import io.raftmq.client.wire.proto.SiteRequest;
 import io.raftmq.client.wire.proto.TopicSettingsChange;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
@@ -75,10 +74,9 @@ final class SiteSwitchRulesTest {
                 .hasMessageContaining("too few of its nodes are alive");
         sites.start(6, "b");
         sites.heartbeats();
-        sites.world.ask(
-                ApiKey.SWITCH_SITE,
-                SiteRequest.newBuilder().setSite("b").setDryRun(true).build());
         sites.assertAtRest("a", "b");
+        sites.switchTo("b");
+        assertThat(sites.image().sites().active()).isEqualTo("b");
     }
 
     @Test
