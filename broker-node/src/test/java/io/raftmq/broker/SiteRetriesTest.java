@@ -2,7 +2,10 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.client.wire.ids.OffsetId;
+import io.raftmq.meta.model.MetadataImage;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -13,14 +16,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class SiteRetriesTest {
     private static final int SEND_BACK = 36;
+    private static final int SEND = 10;
     private static final int COMMIT = 15;
     private static final int LATE_RETRY = 18;
     private static final int DEAD_LETTER = -1;
+    private static final Map<String, String> GATEWAY =
+            Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0");
 
     @Test
     void aGroupGoesBackOnlyToAMessageWhoseRetryIsLost(@TempDir Path dir) throws Exception {
-        try (SiteCluster sites =
-                new SiteCluster(dir, 1, 1, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0"))) {
+        try (SiteCluster sites = new SiteCluster(dir, 1, 1, GATEWAY)) {
             BrokerNode active = sites.cluster().node(1);
             long uid = sites.cluster().createTopic("orders", 1);
             try (Orders orders = Orders.at(active)) {
@@ -31,14 +36,14 @@ class SiteRetriesTest {
                 try (ClassicMember member = new ClassicMember(active, "one", group, "orders").join()) {
                     sendBack(member, group, OffsetId.of(uid, 0, 1, false), DEAD_LETTER);
                     sendBack(member, group, OffsetId.of(uid, 0, 2, false), LATE_RETRY);
-                    Nodes.await(
-                            "the commit",
-                            () -> member.ask(COMMIT, Map.of("commitOffset", "4"), "")
-                                                    .code()
-                                            == 0
-                                    && member.committed() == 4);
+                    commitAll(member);
                 }
             }
+            Orders.command(active, 0, "topic create %RETRY%retrying --partitions 1 --standby-replicas 0");
+            Orders.command(active, 0, "topic create %DEAD%exhausted --partitions 1 --standby-replicas 0");
+            copyLastMessage(active, "retrying", 1);
+            copyLastMessage(active, "exhausted", 17);
+            copyLastMessage(active, "copied", 1);
             sites.awaitCopied();
             sites.stopSite(SiteCluster.A);
 
@@ -47,7 +52,79 @@ class SiteRetriesTest {
             sites.cluster().awaitReady(2);
             assertThat(committed(promoted, "kept")).isEqualTo(4);
             assertThat(committed(promoted, "lost")).isEqualTo(2);
+            assertThat(committed(promoted, "retrying")).isEqualTo(3);
+            assertThat(committed(promoted, "exhausted")).isEqualTo(3);
+            assertThat(committed(promoted, "copied")).isEqualTo(4);
         }
+    }
+
+    @Test
+    void aRecoveryWithinTheActiveSiteGoesBackToo(@TempDir Path dir) throws Exception {
+        try (SiteCluster sites = new SiteCluster(dir, 2, 1, GATEWAY)) {
+            TestCluster cluster = sites.cluster();
+            BrokerNode first = cluster.node(1);
+            Orders.command(first, 0, "topic create orders --partitions 1 --replicas 2");
+            Orders.command(first, 0, "topic create %RETRY%lost --partitions 1 --replicas 1 --standby-replicas 0");
+            try (Orders orders = Orders.at(first)) {
+                orders.send("orders", 0, 4);
+            }
+            sites.awaitCopied();
+            MetadataImage image = first.api().image();
+            try (ClassicMember member = new ClassicMember(first, "one", "lost", "orders").join()) {
+                sendBack(
+                        member,
+                        "lost",
+                        OffsetId.of(image.topic("orders").orElseThrow().uid(), 0, 2, false),
+                        LATE_RETRY);
+                commitAll(member);
+            }
+            sites.awaitCopied();
+            int lost = image.partition(image.topic("%RETRY%lost").orElseThrow().group(0))
+                    .orElseThrow()
+                    .replicas()
+                    .get(0)
+                    .node();
+            int survivor = lost == 1 ? 2 : 1;
+            sites.stopSite(SiteCluster.A);
+            sites.stopSite(SiteCluster.B);
+
+            RecoverRun run =
+                    RecoverRun.on(cluster, survivor, "--lost-nodes", lost + ",3", "--confirm", "--allow-empty");
+            assertThat(run.status()).as(run.output()).isZero();
+            cluster.start(survivor);
+            assertThat(committed(cluster.node(survivor), "lost")).isEqualTo(2);
+        }
+    }
+
+    /** As RocketMQ's client does it: a plain send with the properties of the pulled message. */
+    private static void copyLastMessage(BrokerNode node, String group, int failures) throws Exception {
+        try (ClassicMember member = new ClassicMember(node, "one", group, "orders").join()) {
+            Command[] pulled = new Command[1];
+            Nodes.await("the last message", () -> {
+                pulled[0] = member.pull(3);
+                return pulled[0].code() == 0;
+            });
+            String message = new String(pulled[0].body(), StandardCharsets.ISO_8859_1);
+            String topicField = "\6orders";
+            String properties = message.substring(message.lastIndexOf(topicField) + topicField.length() + Short.BYTES);
+            Map<String, String> fields = Map.of(
+                    "topic",
+                    "%RETRY%" + group,
+                    "bornTimestamp",
+                    "1",
+                    "reconsumeTimes",
+                    "" + failures,
+                    "properties",
+                    properties + "DELAY\1" + LATE_RETRY + "\2");
+            Nodes.await("the copy", () -> member.ask(SEND, fields, "copy").code() == 0);
+            commitAll(member);
+        }
+    }
+
+    private static void commitAll(ClassicMember member) throws Exception {
+        Nodes.await(
+                "the commit",
+                () -> member.ask(COMMIT, Map.of("commitOffset", "4"), "").code() == 0 && member.committed() == 4);
     }
 
     private static void sendBack(ClassicMember member, String group, OffsetId id, int level) throws Exception {

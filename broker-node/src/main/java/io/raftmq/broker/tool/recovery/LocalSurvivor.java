@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The survivor whose data directory this process has locked. Not thread-safe. */
 public final class LocalSurvivor implements Survivor {
@@ -119,7 +120,8 @@ public final class LocalSurvivor implements Survivor {
         if (!plan.getPromotedSite().isEmpty()) {
             new MissingChunks(store, tier).upload(plan, node());
         }
-        LostRetries retries = new LostRetries(plan);
+        LostRetries retries = new LostRetries(
+                Stream.concat(files.finished().stream(), Stream.of(plan)).toList());
         for (RecoveryGroup group : plan.getGroupsList()) {
             apply(plan, group, retries);
         }
@@ -157,10 +159,13 @@ public final class LocalSurvivor implements Survivor {
             store.requireTerm(id, group.getTerm());
         }
         if (group.getSource() == node()) {
-            Map<String, Long> rewind = plan.getPromotedSite().isEmpty() || group.getLogEndOffset() == 0
+            Map<String, Long> rewind = !plan.getWithSites() || group.getLogEndOffset() == 0
                     ? Map.of()
                     : retries.resumeOffsets(
-                            Losses.partition(store, id, group.getAfterIndex()).groups());
+                            group,
+                            Losses.partition(store, id, group.getAfterIndex())
+                                    .groups()
+                                    .committed());
             List<ByteBuffer> payloads = id.equals(GroupId.METADATA)
                     ? MetadataEntries.of(
                             plan,

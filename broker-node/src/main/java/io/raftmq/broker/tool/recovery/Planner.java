@@ -86,6 +86,7 @@ final class Planner {
                 .setOldClusterId(metadata.getClusterId())
                 .addAllLostNodes(lost)
                 .setPromotedSite(sites.promoted())
+                .setWithSites(!metadata.getActiveSite().isEmpty())
                 .setFirstUnknownTopicUid(metadata.getNextTopicUid())
                 .addAllAdopted(ForgottenGroups.among(surveys.values(), metadata));
         surveys.values().forEach(survey -> plan.addSurvivors(survivor(survey)));
@@ -211,6 +212,7 @@ final class Planner {
         group.setOutcome(majority ? RecoveryOutcome.RECOVERY_COMPLETE : RecoveryOutcome.RECOVERY_UNCERTAIN)
                 .setSource(source)
                 .setAfterIndex(log.getLastIndex())
+                .setAfterTerm(log.getLastTerm())
                 .setCertainEndOffset(certain.getEndOffset())
                 .setCertainTimeMs(certain.getTimeMs())
                 .setLogEndOffset(log.getLogEndOffset())

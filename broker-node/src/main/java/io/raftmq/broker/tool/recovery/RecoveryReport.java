@@ -79,9 +79,9 @@ public final class RecoveryReport {
         if (!retrying.isEmpty()) {
             text.append(
                     ("These groups may have lost their latest retries and dead letters, also of messages before the certain offset: %s."
-                                    + (plan.getPromotedSite().isEmpty()
+                                    + (!plan.getWithSites()
                                             ? " To deliver those messages again,"
-                                            : " The promotion delivers the original messages again, unless the client sent the retry or dead letter itself. For those,")
+                                            : " They go back to the original messages, except those that failed while there was no standby site. For those,")
                                     + " use raftmq group reset-offset.%n")
                             .formatted(retrying));
         }

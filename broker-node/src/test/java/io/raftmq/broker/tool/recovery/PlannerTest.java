@@ -44,6 +44,7 @@ final class PlannerTest {
         assertThat(group.getVotersList()).containsExactly(1, 2);
         assertThat(group.getTargetsList()).containsExactly(1, 2, -1);
         assertThat(group.getAfterIndex()).isEqualTo(12);
+        assertThat(group.getAfterTerm()).isEqualTo(2);
         assertThat(group.getCertainEndOffset()).as("what node 2 has applied").isEqualTo(110);
         assertThat(plan().getGroups(0).getOutcome()).as("the metadata").isEqualTo(RECOVERY_UNCERTAIN);
     }

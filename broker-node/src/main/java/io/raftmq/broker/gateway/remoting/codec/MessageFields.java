@@ -38,8 +38,16 @@ public final class MessageFields {
     private static final String TIMER_USED = "TIMER_OUT_MS";
 
     /** Transport flags, and what a broker adds on delivery and a client may send back. */
-    private static final List<String> NOT_STORED =
-            List.of("WAIT", MIRRORED, TRANSACTION, "CLUSTER", "MSG_REGION", "TRACE_ON", "MIN_OFFSET", "MAX_OFFSET");
+    private static final List<String> NOT_STORED = List.of(
+            "WAIT",
+            MIRRORED,
+            PulledFrom.PROPERTY,
+            TRANSACTION,
+            "CLUSTER",
+            "MSG_REGION",
+            "TRACE_ON",
+            "MIN_OFFSET",
+            "MAX_OFFSET");
 
     private static final long FAR_AHEAD = Long.MAX_VALUE / 4_000;
 

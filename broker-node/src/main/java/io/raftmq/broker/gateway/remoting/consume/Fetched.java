@@ -3,12 +3,14 @@ package io.raftmq.broker.gateway.remoting.consume;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.StoredRecord;
 import io.raftmq.broker.gateway.common.TopicNames;
+import io.raftmq.broker.gateway.remoting.codec.PulledFrom;
 import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.meta.model.Topic;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Messages from one fetch in RocketMQ's form, and where the queue stood. Immutable.
@@ -27,7 +29,12 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
         }
     }
 
-    static Fetched of(Response<FetchResponse> response, Topic topic, ReadAhead.Key pull, StoredMessageWriter writer) {
+    static Fetched of(
+            Response<FetchResponse> response,
+            Topic topic,
+            ReadAhead.Key pull,
+            StoredMessageWriter writer,
+            boolean hasStandby) {
         FetchResponse header = response.header();
         String name = TopicNames.toClient(topic.name());
         List<Encoded> messages = new ArrayList<>();
@@ -44,7 +51,10 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
                     progress.bytes < MAX_BYTES ? pull.filter().verdict(record.message()) : PullFilter.Verdict.STOP;
             if (verdict == PullFilter.Verdict.DELIVER) {
                 var place = new StoredMessageWriter.Place(name, topic.uid(), pull.partition(), record.offset(), false);
-                byte[] encoded = writer.write(place, record.storeTimeMs(), record.message());
+                Map<String, String> added = hasStandby
+                        ? new PulledFrom(topic.uid(), pull.partition(), record.offset()).asProperty(pull.group())
+                        : Map.of();
+                byte[] encoded = writer.write(place, record.storeTimeMs(), record.message(), added);
                 messages.add(new Encoded(record.offset(), encoded, progress.bytes));
                 progress.bytes += encoded.length;
             }

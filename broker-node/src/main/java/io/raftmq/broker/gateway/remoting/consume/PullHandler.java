@@ -229,7 +229,8 @@ final class PullHandler implements CommandHandler {
         }
 
         return context.writerFor(exchange).thenCompose(writer -> {
-            Supplier<Fetched> encode = () -> Fetched.of(response, topic, key, writer);
+            boolean hasStandby = exchange.image().sites().hasStandby();
+            Supplier<Fetched> encode = () -> Fetched.of(response, topic, key, writer, hasStandby);
             return StoredRecord.uncompressedBytes(response.payload()) <= DECODE_ON_LOOP_BYTES
                     ? CompletableFuture.completedFuture(encode.get())
                     : exchange.offLoop(encode);

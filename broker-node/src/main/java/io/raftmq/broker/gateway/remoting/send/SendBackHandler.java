@@ -2,7 +2,6 @@ package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.InflatedBodies;
-import io.raftmq.broker.api.Request;
 import io.raftmq.broker.cluster.identity.ClusterLineage;
 import io.raftmq.broker.config.DelayTable;
 import io.raftmq.broker.config.SendSettings;
@@ -11,20 +10,14 @@ import io.raftmq.broker.gateway.common.RetryLimits;
 import io.raftmq.broker.gateway.common.Send;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.PulledFrom;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.lookup.FoundMessage;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
-import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.RecordBatchBuilder;
 import io.raftmq.client.wire.SystemTopic;
-import io.raftmq.client.wire.proto.ClassicAction;
-import io.raftmq.client.wire.proto.ClassicQueueRequest;
-import io.raftmq.meta.model.ConsumerGroup;
-import io.raftmq.meta.model.MetadataImage;
-import io.raftmq.meta.model.Topic;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -37,8 +30,6 @@ final class SendBackHandler implements CommandHandler {
     static final int CODE = 36;
 
     private static final long LAST_TRY_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(2);
 
     private final GatewayContext context;
     private final DelayTable delays;
@@ -69,12 +60,7 @@ final class SendBackHandler implements CommandHandler {
     }
 
     private boolean isRecovered() {
-        return ClusterLineage.isRecovered(clusterId());
-    }
-
-    /** The id in the nodes' identity, which recovery plans name. */
-    private String clusterId() {
-        return context.node().links().introduction().getClusterId();
+        return ClusterLineage.isRecovered(context.node().links().introduction().getClusterId());
     }
 
     private CompletableFuture<Send.Stored> copy(
@@ -88,9 +74,19 @@ final class SendBackHandler implements CommandHandler {
                 delays);
         String name = (level > 0 ? SystemTopic.RETRY : SystemTopic.DLQ).of(group);
         exchange.requireSend(TopicNames.toNative(name));
+        CopyRecorder recorder = new CopyRecorder(
+                context.node(),
+                exchange,
+                group,
+                new PulledFrom(
+                        failed.topic().uid(),
+                        failed.place().partition(),
+                        failed.place().position()));
         return context.topics()
                 .findOrCreate(exchange, name, 1)
-                .thenCompose(topic -> store(
+                .thenCompose(topic -> recorder.record(
+                        topic,
+                        store(
                                 exchange,
                                 new Send(
                                         InflatedBodies.widen(topic, exchange.image()),
@@ -100,32 +96,7 @@ final class SendBackHandler implements CommandHandler {
                                         null,
                                         exchange.user(),
                                         exchange.connection().clientId()),
-                                arrivedNanos)
-                        .thenCompose(stored -> recordCopy(exchange, group, failed, topic, stored)));
-    }
-
-    /** Lets a promotion that loses the copy deliver the original again. */
-    private CompletableFuture<Send.Stored> recordCopy(
-            Exchange exchange, String group, FoundMessage failed, Topic topic, Send.Stored copy) {
-        MetadataImage image = exchange.image();
-        if (!image.sites().hasStandby()
-                || !image.group(group).map(ConsumerGroup::classic).orElse(true)) {
-            return CompletableFuture.completedFuture(copy);
-        }
-        ClassicQueueRequest request = ClassicQueueRequest.newBuilder()
-                .setAction(ClassicAction.CLASSIC_SENT_BACK)
-                .setGroup(group)
-                .setTopicUid(failed.topic().uid())
-                .setPartition(failed.place().partition())
-                .setOffset(failed.place().position())
-                .setCopyCluster(clusterId().hashCode())
-                .setCopyTopicUid(topic.uid())
-                .setCopyPartition(copy.partition())
-                .setCopyHeld(copy.held())
-                .setCopyPosition(copy.positions().get(0))
-                .build();
-        return exchange.call(Request.of(ApiKey.CLASSIC_QUEUE, request).withTimeout(RECORD_TIMEOUT))
-                .thenApply(recorded -> copy);
+                                arrivedNanos)));
     }
 
     /**

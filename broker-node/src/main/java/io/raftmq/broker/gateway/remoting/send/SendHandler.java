@@ -125,9 +125,14 @@ final class SendHandler implements CommandHandler {
                 terms,
                 exchange.user(),
                 exchange.connection().clientId());
+        CopyRecorder recorder =
+                CopyRecorder.ofSend(context.node(), exchange, header).orElse(null);
         CompletableFuture<Send.Stored> result = SendAttempt.suits(exchange, header, send)
                 ? new SendAttempt(context, unanswered, exchange, header, send).store()
                 : context.sender().send(send, exchange.givenUp(header.bornMs()));
+        if (recorder != null) {
+            result = recorder.record(topic, result);
+        }
         return result.thenCombine(
                 context.writerFor(exchange), (stored, writer) -> response(exchange, header, send, stored, writer));
     }
