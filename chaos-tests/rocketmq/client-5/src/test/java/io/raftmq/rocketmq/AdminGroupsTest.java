@@ -116,7 +116,8 @@ class AdminGroupsTest {
                         .max()
                         .orElseThrow()
                 + 1;
-        await("a later time", () -> System.currentTimeMillis() > between + 50);
+        // A partition's clock may be 250 ms behind before it is corrected.
+        await("a later time", () -> System.currentTimeMillis() > between + 250);
         f.send("late", 4);
         DefaultMQPushConsumer consumer = f.consumer();
         Clients.collect(consumer);
