@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** A cluster of one node and one connection to it, with the requests that tests make most. */
 final class SingleNode implements AutoCloseable {
@@ -77,10 +78,11 @@ final class SingleNode implements AutoCloseable {
     WireProbe.Reply send(long uid, byte[] body) throws IOException {
         ProduceRequest request = ProduceRequest.newBuilder().setTopicUid(uid).build();
         byte[] batch = WireProbe.batch(BatchHeader.NO_PRODUCER, 0, body);
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         WireProbe.Reply reply;
         do {
             reply = probe.ask(ApiKey.PRODUCE, request, batch);
-        } while (reply.failed() && reply.failure().equals(ProcessPauses.refusal()));
+        } while (reply.failed() && reply.failure().equals(ProcessPauses.refusal()) && System.nanoTime() - deadline < 0);
         return reply;
     }
 

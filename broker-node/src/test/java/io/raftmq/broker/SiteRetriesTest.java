@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.wire.ids.OffsetId;
 import io.raftmq.meta.model.MetadataImage;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SiteRetriesTest {
     private static final int SEND_BACK = 36;
     private static final int SEND = 10;
+    private static final int PULL = 11;
     private static final int COMMIT = 15;
     private static final int LATE_RETRY = 18;
     private static final int DEAD_LETTER = -1;
@@ -55,6 +57,19 @@ class SiteRetriesTest {
             assertThat(committed(promoted, "retrying")).isEqualTo(3);
             assertThat(committed(promoted, "exhausted")).isEqualTo(3);
             assertThat(committed(promoted, "copied")).isEqualTo(4);
+
+            try (ClassicMember early = new ClassicMember(promoted, "early", "lost", "orders").join();
+                    ClassicMember late = new ClassicMember(promoted, "one", "lost", "orders").join()) {
+                Nodes.await(
+                        "another member has followed the rewind",
+                        () -> early.pull(2).code() == 0);
+                Map<String, String> pull =
+                        Map.of("queueOffset", "4", "commitOffset", "4", "maxMsgNums", "32", "sysFlag", "1");
+                Nodes.await("the former owner is moved back too", () -> {
+                    Command response = late.ask(PULL, pull, "");
+                    return response.code() == ResponseCode.PULL_OFFSET_MOVED && response.number("nextBeginOffset") == 2;
+                });
+            }
         }
     }
 

@@ -281,10 +281,11 @@ public final class ClassicDecider {
         if (!rival.isEmpty()) {
             return fenced(name, rival);
         }
+        boolean push = request.getAction() == ClassicAction.CLASSIC_ADVANCE;
         // A commit on a VIP port names no client, so it counts as far as any has pulled.
         if (request.getAction() != ClassicAction.CLASSIC_OVERWRITE
                 && !queue.resetPending()
-                && lost.mayBeLost(request.getClientId(), request.getOffset(), queue, now.groupMs())
+                && lost.mayBeLost(request.getClientId(), request.getOffset(), push, queue, now.groupMs())
                 && !(request.getVipPort() && request.getOffset() <= pulledOffset(name))) {
             return LostPositions.refusal(request.getOffset());
         }
@@ -301,8 +302,7 @@ public final class ClassicDecider {
             // The split is over, and the client may have come this far with another filter.
             next = next.resetTo(queue.offset());
         }
-        boolean ignored = next.resetPending()
-                || (request.getAction() == ClassicAction.CLASSIC_ADVANCE && offset < queue.offset());
+        boolean ignored = next.resetPending() || (push && offset < queue.offset());
         return store(name, ignored ? next : lost.expire(next.at(offset), now.groupMs()), version, now);
     }
 

@@ -48,8 +48,10 @@ final class LostPositions {
                 && verify(client, queue.marks()).fit();
     }
 
-    boolean mayBeLost(String client, long offset, ClassicQueue queue, long nowMs) {
-        return offset > Math.max(queue.offset(), firstDoubtful()) && isUnverified(client, queue, nowMs);
+    /** @param push such a consumer may have sent back any message after the committed offset, and those retries may be lost too */
+    boolean mayBeLost(String client, long offset, boolean push, ClassicQueue queue, long nowMs) {
+        long certain = push && queue.offset() >= 0 ? applied.head.logStart() : firstDoubtful();
+        return offset > Math.max(queue.offset(), certain) && isUnverified(client, queue, nowMs);
     }
 
     long firstDoubtful() {
@@ -58,8 +60,9 @@ final class LostPositions {
 
     /** Why the pull may not be served, or null. */
     Decision.@Nullable Refused<ClassicQueue> check(ClassicPull pull, long offset, ClassicQueue queue, long nowMs) {
+        boolean push = pull.getCommitOffset() > 0 && !pull.getBroadcast();
         if (!pull.getOwnOffset()
-                || !mayBeLost(pull.getClientId(), offset, pull.getBroadcast() ? queue.at(0) : queue, nowMs)) {
+                || !mayBeLost(pull.getClientId(), offset, push, pull.getBroadcast() ? queue.at(0) : queue, nowMs)) {
             return null;
         }
         return pull.getClientId().isEmpty()

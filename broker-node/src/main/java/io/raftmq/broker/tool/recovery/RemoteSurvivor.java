@@ -131,8 +131,8 @@ public final class RemoteSurvivor implements Survivor {
                     && failure.code() == ErrorCode.NOT_READY
                     && !failure.isSilence()
                     && !failure.isStranger()) {
-                throw RecoveryException.unreachable(
-                        address + ": " + failure.getMessage()); // it restarted or lost the lease
+                // The node has restarted, or the lease has ended.
+                throw RecoveryException.unreachable(address + ": " + failure.getMessage());
             }
             throw failure.isSilence()
                     ? RecoveryException.unreachable(String.valueOf(failure.getMessage()))

@@ -55,6 +55,21 @@ class LostPositionsTest {
     }
 
     @Test
+    void aLatePushConsumerRepeatsWhatItMayHaveSentBackBeforeTheCut() {
+        p.committed(commit(by("late"), 3));
+        recover();
+        assertThat(pull(own("early"), 3)).isNull();
+
+        assertThat(pull(own("late").setCommitOffset(9), 9)).isEqualTo(ErrorCode.POSITION_RESET);
+        p.refused(commit(by("late"), 9), ErrorCode.POSITION_RESET);
+        assertThat(queue().offset()).isEqualTo(3);
+        assertThat(pull(own("seeking"), 9)).isNull();
+
+        assertThat(pull(own("late").setCommitOffset(3), 3)).isNull();
+        assertThat(p.committed(commit(by("late"), 9)).offset()).isEqualTo(9);
+    }
+
+    @Test
     void eachBroadcastingClientGoesBackOnceForEachRecovery() {
         recover();
         assertThat(pull(own("a").setBroadcast(true), 15)).isEqualTo(ErrorCode.POSITION_RESET);

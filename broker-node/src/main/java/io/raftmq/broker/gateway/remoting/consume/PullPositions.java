@@ -234,7 +234,7 @@ final class PullPositions {
             } else if (recreated) {
                 // Only a push consumer's commits are kept out of the new topic.
                 wanted = pull.isPush() && !pull.isBroadcast() ? queue.getOffset() : 0;
-            } else if (queue.hasReusedFrom() && wanted > queue.getReusedFrom() && pull.followsResponses()) {
+            } else if (queue.hasReusedFrom() && wanted > lastCertain(pull, queue) && pull.followsResponses()) {
                 wanted = afterRecovery(pull, queue);
             } else if (wanted > queue.getEndOffset() && pull.followsResponses()) {
                 // Of a deleted topic too. Moving to the end would skip the first messages of the new one.
@@ -248,6 +248,13 @@ final class PullPositions {
                     moved ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.PULL_RETRY_IMMEDIATELY,
                     next);
         });
+    }
+
+    /** A push consumer's retries of the messages after its group's offset may be lost too. */
+    private static long lastCertain(Pull pull, ClassicQueueResponse queue) {
+        return pull.commitOffset() > 0 && !pull.isBroadcast() && queue.getOffset() >= 0
+                ? Math.min(queue.getOffset(), queue.getReusedFrom())
+                : queue.getReusedFrom();
     }
 
     private static long afterRecovery(Pull pull, ClassicQueueResponse queue) {
