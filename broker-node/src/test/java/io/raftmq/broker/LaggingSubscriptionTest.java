@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.access.Principal;
+import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
@@ -21,6 +22,7 @@ import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.StartFrom;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.SubscribeResponse;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -95,8 +98,7 @@ class LaggingSubscriptionTest {
     void theFirstReceiveWithEachFilterWaitsForTheLeaders() throws Exception {
         subscribe("workers", "a");
         GatewayServices node = cluster.node(1).services();
-        Worker worker = new Worker(
-                "worker", node, node.loops().next(), new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
+        Worker worker = new Worker(node, 0);
         GroupStart start = new GroupStart(StartFrom.START_EARLIEST, 0, false);
         LeaseConsumer consumer =
                 new LeaseConsumer(worker, "workers", new Profile(start, LeaseTerms.TERMS_DEFAULT, 1 << 20, 0, true, 0));
@@ -110,6 +112,16 @@ class LaggingSubscriptionTest {
                 .allMatch(timeout -> timeout.toMinutes() > 0);
     }
 
+    @Test
+    void aFirstReceiveWaitsForANodeWhoseMetadataLags() throws Exception {
+        Worker worker = new Worker(cluster.node(1).services(), 2);
+        GroupStart start = new GroupStart(StartFrom.START_EARLIEST, 0, false);
+        LeaseConsumer consumer = new LeaseConsumer(
+                worker, "lagging", new Profile(start, LeaseTerms.TERMS_DEFAULT, 1 << 20, 17, false, 0));
+
+        assertThat(worker.receive(consumer, "*")).contains("receive");
+    }
+
     private static SubscribeResponse subscribe(String group, String filter) throws Exception {
         SubscribeRequest.Builder request =
                 SubscribeRequest.newBuilder().setGroup(group).setMember(filter);
@@ -118,8 +130,31 @@ class LaggingSubscriptionTest {
     }
 
     /** Records when a watch ends and when a receive begins. */
-    private record Worker(String id, GatewayServices node, EventLoop loop, List<String> events, List<Duration> timeouts)
+    private record Worker(
+            String id,
+            GatewayServices node,
+            EventLoop loop,
+            List<String> events,
+            List<Duration> timeouts,
+            AtomicInteger failingCatchUps)
             implements LeaseClient {
+        Worker(GatewayServices node, int failingCatchUps) {
+            this(
+                    "worker",
+                    node,
+                    node.loops().next(),
+                    new CopyOnWriteArrayList<>(),
+                    new CopyOnWriteArrayList<>(),
+                    new AtomicInteger(failingCatchUps));
+        }
+
+        @Override
+        public CompletableFuture<MetadataImage> catchUp() {
+            return failingCatchUps.getAndDecrement() > 0
+                    ? CompletableFuture.failedFuture(new CallFailedException(ErrorCode.NOT_META_LEADER, "timed out"))
+                    : LeaseClient.super.catchUp();
+        }
+
         List<String> receive(LeaseConsumer consumer, String filter) throws Exception {
             events.clear();
             Demand demand = new Demand(Map.of("orders", filter), 1, 1, 60_000, 0, 120_000);

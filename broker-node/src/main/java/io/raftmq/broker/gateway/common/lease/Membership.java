@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class Membership {
     private static final long RETRY_MS = 1_000;
     private static final int MAX_MISSED_ROUNDS = 3;
+    private static final int MAX_CATCH_UPS = 5;
     private static final int MAX_QUEUED = 64;
     private static final int MAX_ID_CHARS = 240;
     private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
@@ -346,7 +347,15 @@ final class Membership {
     private CompletableFuture<Boolean> catchUp(long version) {
         boolean behind = client.image().group(group).map(ConsumerGroup::version).orElse(0L) < version
                 || wanted.entrySet().stream().anyMatch(each -> version(each.getKey(), each.getValue()) == 0);
-        return needsAttempts || behind ? client.catchUp().thenCompose(this::setAttempts) : DONE;
+        return needsAttempts || behind ? newestImage(MAX_CATCH_UPS).thenCompose(this::setAttempts) : DONE;
+    }
+
+    /** The leader has just accepted the subscription, so a node that lags gets about as long as that request had. */
+    private CompletableFuture<MetadataImage> newestImage(int attempts) {
+        return client.catchUp()
+                .exceptionallyCompose(thrown -> attempts > 1 && client.isOpen()
+                        ? newestImage(attempts - 1)
+                        : CompletableFuture.failedFuture(thrown));
     }
 
     /** A group that the consumer creates gets its profile's number of attempts, unless an operator has configured it. */
