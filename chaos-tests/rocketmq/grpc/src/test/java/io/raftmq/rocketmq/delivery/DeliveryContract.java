@@ -140,8 +140,8 @@ abstract class DeliveryContract {
         expect(sent);
 
         stop(refunds);
-        List<String> missed = send(topic, "refunded");
-        missed.addAll(send(topic, "paid"));
+        // In one call, which a tiered topic archives once: a classic group keeps these for only 30 s.
+        List<String> missed = send(topic, "refunded", "paid");
         start(library, "refunded");
         expect(missed);
     }
@@ -305,9 +305,10 @@ abstract class DeliveryContract {
         return site.createTopic(name);
     }
 
-    List<String> send(String to, String tag) throws Exception {
+    List<String> send(String to, String... tags) throws Exception {
         List<String> bodies = new ArrayList<>();
-        for (int i = 0; i < BURST; i++) {
+        for (int i = 0; i < BURST * tags.length; i++) {
+            String tag = tags[i / BURST];
             bodies.add(Site.name(tag));
             site.send(to, tag, bodies.get(i));
         }

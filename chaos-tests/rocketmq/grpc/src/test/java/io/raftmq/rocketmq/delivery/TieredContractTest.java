@@ -35,9 +35,9 @@ class TieredContractTest extends DeliveryContract {
     }
 
     @Override
-    List<String> send(String to, String tag) throws Exception {
+    List<String> send(String to, String... tags) throws Exception {
         startedGroups.forEach(admin::pauseGroup);
-        List<String> bodies = super.send(to, tag);
+        List<String> bodies = super.send(to, tags);
         tiered.probe().awaitArchived(to);
         assertThat(processed).as("deliveries from the local log").doesNotContainAnyElementsOf(bodies);
         startedGroups.forEach(admin::resumeGroup);

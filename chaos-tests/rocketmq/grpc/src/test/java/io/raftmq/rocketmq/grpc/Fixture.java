@@ -65,8 +65,9 @@ public final class Fixture implements AutoCloseable {
         return nativeClient().admin();
     }
 
-    public Fixture partitions(int count) {
+    public Fixture partitions(int count) throws Exception {
         admin().createTopic(topic, count, TopicSettings.defaults());
+        awaitLeaders(topic);
         return this;
     }
 
@@ -74,9 +75,19 @@ public final class Fixture implements AutoCloseable {
      * Partitions with one replica, for tests of exact deliveries. A leader change may repeat a delivery, or lose the response to a
      * committed lease. Requests to the other nodes are still forwarded.
      */
-    public Fixture partitionsWithFixedLeaders(int count) {
+    public Fixture partitionsWithFixedLeaders(int count) throws Exception {
         admin().createTopic(topic, count, TopicSettings.defaults().withReplicationFactor(1));
+        awaitLeaders(topic);
         return this;
+    }
+
+    /** A receive that finds nothing fails if a partition's first election takes more than a few seconds. */
+    static void awaitLeaders(String topic) throws Exception {
+        await(
+                "the leaders of " + topic,
+                () -> admin().describeTopic(topic)
+                        .filter(known -> known.partitions().stream().allMatch(each -> each.leader() >= 0))
+                        .isPresent());
     }
 
     /** The client's default. */

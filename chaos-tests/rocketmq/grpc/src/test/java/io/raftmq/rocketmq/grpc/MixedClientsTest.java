@@ -33,7 +33,7 @@ class MixedClientsTest {
 
     @Test
     void eachKindOfConsumerReadsWhatEachKindOfProducerSent() throws Exception {
-        SimpleConsumer grpc = fixture.partitions(1).simple();
+        SimpleConsumer grpc = fixture.partitionsWithFixedLeaders(1).simple();
 
         fixture.producer()
                 .send(fixture.message("grpc")

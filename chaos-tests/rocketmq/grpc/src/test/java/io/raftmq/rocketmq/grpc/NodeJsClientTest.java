@@ -47,6 +47,8 @@ class NodeJsClientTest {
 
     @Test
     void everyFeatureWorks() throws Exception {
+        // Exact deliveries need fixed leaders; see Fixture.partitionsWithFixedLeaders.
+        TopicSettings oneReplica = TopicSettings.defaults().withReplicationFactor(1);
         for (String name : List.of(
                 "fields",
                 "filters",
@@ -58,14 +60,19 @@ class NodeJsClientTest {
                 "transactions",
                 "dead",
                 "refused")) {
-            admin().createTopic("nodejs_" + name, 1, TopicSettings.defaults());
+            admin().createTopic("nodejs_" + name, 1, oneReplica);
         }
-        admin().createTopic("nodejs_shared", 3, TopicSettings.defaults());
-        admin().createTopic("nodejs_fifo", 2, TopicSettings.defaults());
+        admin().createTopic("nodejs_shared", 3, oneReplica);
+        admin().createTopic("nodejs_fifo", 2, oneReplica);
         GroupSettings quickRetries =
                 GroupSettings.unchanged().withMaxAttempts(3).withRetry(RetryPolicy.fixed(Duration.ofMillis(200)));
         admin().alterGroup("nodejs_fifo", quickRetries);
         admin().alterGroup("nodejs_dead", quickRetries);
+        for (String topic : admin().listTopics()) {
+            if (topic.startsWith("nodejs_")) {
+                Fixture.awaitLeaders(topic);
+            }
+        }
 
         String output = node(
                 Map.of(

@@ -28,7 +28,8 @@ class ProducerTest {
 
     @Test
     void aMessageKeepsItsFieldsOverTls() throws Exception {
-        SimpleConsumer consumer = fixture.partitions(2).withTls().simple();
+        SimpleConsumer consumer =
+                fixture.partitionsWithFixedLeaders(2).withTls().simple();
         String text = "größer als ein Fenster ".repeat(100_000);
 
         SendReceipt receipt = fixture.producer()
@@ -63,7 +64,7 @@ class ProducerTest {
 
     @Test
     void aTimedMessageArrivesAtItsTimeUnlessItIsRecalled() throws Exception {
-        SimpleConsumer consumer = fixture.partitions(1).simple();
+        SimpleConsumer consumer = fixture.partitionsWithFixedLeaders(1).simple();
         Producer producer = fixture.producer();
         long now = System.currentTimeMillis();
         SendReceipt recalled = producer.send(fixture.message("recalled")

@@ -78,6 +78,7 @@ final class RetryingConsumers implements AutoCloseable {
     private void classic(String group, int retries) throws Exception {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
         consumer.setNamesrvAddr(broker.nameServers());
+        consumer.setMqClientApiTimeout(30_000);
         consumer.setInstanceName(group + "-" + System.nanoTime());
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setMaxReconsumeTimes(retries);

@@ -162,6 +162,7 @@ final class UpgradeTraffic implements AutoCloseable {
         DefaultMQProducer producer = new DefaultMQProducer("classic_producers");
         for (var client : List.of(consumer, producer)) {
             client.setNamesrvAddr(broker.nameServers());
+            client.setMqClientApiTimeout(30_000);
             client.setPollNameServerInterval(1_000);
             client.setHeartbeatBrokerInterval(1_000);
         }
