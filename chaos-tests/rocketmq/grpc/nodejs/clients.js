@@ -52,7 +52,7 @@ class Clients {
   }
 
   connection() {
-    return { endpoints: NODES[started++ % NODES.length], namespace: '', requestTimeout: 30_000, logger: LOGGER, ...this.options };
+    return { endpoints: NODES[started++ % NODES.length], namespace: '', requestTimeout: DEADLINE_MS, logger: LOGGER, ...this.options };
   }
 
   async #start(Client, options) {
