@@ -6,7 +6,9 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,10 +28,10 @@ class ManyGroupsTest {
                 groups.add(new GroupId(9, i));
             }
             groups.forEach(cluster::start);
-            for (GroupId group : groups) {
-                long last = cluster.propose(group, 3, "x");
-                cluster.awaitApplied(group, last);
-            }
+            // Followers of a quiet group learn of a commit after a delay. These delays overlap.
+            Map<GroupId, Long> lastIndexes = new HashMap<>();
+            groups.forEach(group -> lastIndexes.put(group, cluster.propose(group, 3, "x")));
+            lastIndexes.forEach(cluster::awaitApplied);
             cluster.nodes.forEach(node -> assertThat(node.faults).isEmpty());
             Await.until(
                     "each group to have one leader",
