@@ -132,7 +132,7 @@ public final class CommandDispatcher {
                     ResponseCode.SERVICE_NOT_AVAILABLE,
                     "RocketMQ clients need feature level " + FeatureLevel.INTEGRITY + ", and this cluster has " + level
                             + ": upgrade all nodes, then run raftmq cluster alter --feature-level "
-                            + FeatureLevel.INTEGRITY);
+                            + FeatureLevel.INTEGRITY + "; if this node is still starting, try again");
         }
     }
 }
