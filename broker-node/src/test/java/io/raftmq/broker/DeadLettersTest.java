@@ -22,7 +22,6 @@ import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
-import io.raftmq.client.wire.proto.TopicSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,21 +51,21 @@ class DeadLettersTest {
     static Path dir;
 
     @SuppressWarnings("NullAway.Init")
-    private static Trio trio;
+    private static TestCluster cluster;
 
     @SuppressWarnings("NullAway.Init")
     private static RaftMqClient client;
 
     @BeforeAll
     static void start() throws Exception {
-        trio = Trio.start(dir, Map.of("retention.check", "200ms"));
-        client = RaftMqClient.connect(trio.bootstrap());
+        cluster = new TestCluster(dir, 3, Map.of("retention.check", "200ms"));
+        client = RaftMqClient.connect(cluster.bootstrap());
     }
 
     @AfterAll
     static void stop() {
         client.close();
-        trio.close();
+        cluster.close();
     }
 
     private static void send(String topic, int count) {
@@ -110,13 +109,13 @@ class DeadLettersTest {
     @Test
     void theCommandLineExportsAndResendsManyPages() throws Exception {
         int count = 5_500;
-        long uid = trio.createTopic("bulk", TopicSettings.getDefaultInstance());
+        long uid = cluster.createTopic("bulk", 1);
         send("bulk", count);
         try (PushConsumer rejecting = bulkConsumer(message -> {}, ConsumeResult.DEAD_LETTER)) {
             rejecting.start();
             Nodes.await("all are dead", () -> letters("bulk").size() == count);
         }
-        BrokerNode node = trio.node(trio.leaderOf(uid));
+        BrokerNode node = cluster.node(cluster.leaderOf(uid));
         List<String> exported = Orders.command(node, 0, "dlq export bulk")
                 .lines()
                 .filter(line -> line.startsWith("{"))
@@ -154,7 +153,7 @@ class DeadLettersTest {
 
     @Test
     void aPullConsumerReadsThemWhoeverLeads() throws Exception {
-        long uid = trio.createTopic("grain", TopicSettings.getDefaultInstance());
+        long uid = cluster.createTopic("grain", 1);
         send("grain", 40);
         try (PushConsumer mill = consumer("mill", "grain", message -> ConsumeResult.DEAD_LETTER)) {
             mill.start();
@@ -177,8 +176,8 @@ class DeadLettersTest {
                         .containsEntry(DeadLetter.REASON_PROPERTY, DeadLetter.Reason.REJECTED.name());
                 assertThat(reader.position(queue)).isEqualTo(40);
 
-                int leader = trio.leaderOf(uid);
-                trio.stop(leader);
+                int leader = cluster.leaderOf(uid);
+                cluster.stop(leader);
                 send("grain", 5);
                 Nodes.await("those that died since", () -> {
                     read.addAll(reader.poll(Duration.ofMillis(200)));
@@ -200,14 +199,14 @@ class DeadLettersTest {
                                 read.stream().map(MessageView::id).toList());
                 assertThat(reader.offsetAt(queue, Instant.EPOCH)).isZero();
                 assertThat(reader.endOffset(queue)).isEqualTo(45);
-                trio.restart(leader);
+                cluster.start(leader);
             }
         }
     }
 
     @Test
     void nothingVanishesBetweenQueueRetryAndDeadLettersWhenTheLeaderEnds() throws Exception {
-        long uid = trio.createTopic("orders", TopicSettings.getDefaultInstance());
+        long uid = cluster.createTopic("orders", 1);
         settings("billing", 3, Duration.ofMillis(100));
         Map<String, AtomicInteger> attempts = new ConcurrentHashMap<>();
         Set<String> done = ConcurrentHashMap.newKeySet();
@@ -233,8 +232,8 @@ class DeadLettersTest {
         })) {
             billing.start();
             Nodes.await("some are done", () -> done.size() > MESSAGES / 4);
-            leader = trio.leaderOf(uid);
-            trio.stop(leader);
+            leader = cluster.leaderOf(uid);
+            cluster.stop(leader);
             Nodes.await(
                     "every message is done or dead",
                     () -> done.size() + letters("billing").size() >= MESSAGES);
@@ -274,8 +273,8 @@ class DeadLettersTest {
 
         pagesShowEach(letters);
         anotherGroupReadsThem(letters.size());
-        trio.restart(leader);
-        trio.awaitPreferredLeader(uid);
+        cluster.start(leader);
+        cluster.awaitPreferredLeader(uid);
         theyAreSentAgainByFilter(uid, letters.size());
     }
 
@@ -372,9 +371,9 @@ class DeadLettersTest {
 
     /** What it did is counted; less of it, if an answer was lost because the lead moved, and it was asked again. */
     private static void counts(long uid, int expected, LongSupplier call) throws Exception {
-        long term = trio.leaderTerm(uid);
+        long term = cluster.partition(uid).getLeaderTerm();
         long counted = call.getAsLong();
-        if (trio.leaderTerm(uid) == term) {
+        if (cluster.partition(uid).getLeaderTerm() == term) {
             assertThat(counted).isEqualTo(expected);
         } else {
             assertThat(counted).isLessThanOrEqualTo(expected);
@@ -383,7 +382,7 @@ class DeadLettersTest {
 
     @Test
     void theyOutliveTheirTopicsRetentionAndAreForgottenAfterTheirOwn() throws Exception {
-        trio.createTopic("brief", TopicSettings.getDefaultInstance());
+        cluster.createTopic("brief", 1);
         client.admin()
                 .alterGroup(
                         "keeper",
@@ -411,7 +410,7 @@ class DeadLettersTest {
 
     @Test
     void retriesComeWhenTheyAreDue() throws Exception {
-        trio.createTopic("due", TopicSettings.getDefaultInstance());
+        cluster.createTopic("due", 1);
         Duration rest = Duration.ofMillis(200);
         settings("punctual", 6, rest);
         Map<String, Failure> failures = new ConcurrentHashMap<>();

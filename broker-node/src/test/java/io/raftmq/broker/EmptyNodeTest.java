@@ -26,10 +26,10 @@ class EmptyNodeTest {
     /** An operator who is told that the cluster is new may wipe the last copy so that it forms. */
     @Test
     void anEmptyNodeBesideTheLastSurvivorSaysThatTheClusterExists() throws Exception {
-        try (Trio trio = Trio.start(dir, Map.of("shutdown.transfer", "0s"))) {
-            BrokerConfig old = trio.node(1).view().config();
-            trio.stop(1);
-            trio.stop(2);
+        try (TestCluster cluster = new TestCluster(dir, 3, Map.of("shutdown.transfer", "0s"))) {
+            BrokerConfig old = cluster.node(1).view().config();
+            cluster.stop(1);
+            cluster.stop(2);
             int http = Nodes.freePort();
             String initial = old.initialNodes().stream()
                     .map(node -> node.id() + "@" + node.host() + ":" + node.raftPort() + ":" + node.clientPort())

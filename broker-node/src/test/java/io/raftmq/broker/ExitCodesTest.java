@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** How a broker process ends that cannot start: its exit code, and what it tells its operator. */
 @Tag("cluster")
+@Tag("realtime")
 class ExitCodesTest {
     private static final int PATIENCE_SECONDS = 60;
 
@@ -124,13 +125,13 @@ class ExitCodesTest {
     /** Takes the 20 s for which a node is patient that may have been started anew before its last run was missed. */
     @Test
     void aNodeIdThatAnotherLivingNodeHas() throws Exception {
-        try (Trio trio = Trio.start(dir, Map.of())) {
-            BrokerNode other = trio.node(2);
-            String cluster = "2@127.0.0.1:" + other.view().config().raftPort() + ":" + other.clientPort();
-            Ended taken = end(start(Map.of("cluster.initial", cluster)));
+        try (TestCluster cluster = new TestCluster(dir, 3, Map.of())) {
+            BrokerNode other = cluster.node(2);
+            String initial = "2@127.0.0.1:" + other.view().config().raftPort() + ":" + other.clientPort();
+            Ended taken = end(start(Map.of("cluster.initial", initial)));
             assertThat(taken.code).as(taken.output).isEqualTo(6);
             assertThat(taken.output).contains("cannot start: the cluster rejected this node: ");
-            assertThat(trio.node(1).view().notReadyBecause()).isEmpty();
+            assertThat(cluster.node(1).view().notReadyBecause()).isEmpty();
         }
     }
 

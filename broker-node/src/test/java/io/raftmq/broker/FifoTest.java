@@ -11,7 +11,6 @@ import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.SendReceipt;
 import io.raftmq.client.StartFrom;
-import io.raftmq.client.wire.proto.TopicSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +37,7 @@ class FifoTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
-    private Trio trio;
+    private TestCluster cluster;
 
     @SuppressWarnings("NullAway.Init")
     private RaftMqClient client;
@@ -47,15 +46,15 @@ class FifoTest {
 
     @BeforeEach
     void start() throws Exception {
-        trio = Trio.start(dir, Map.of());
-        client = RaftMqClient.connect("127.0.0.1:" + trio.node(1).clientPort() + ",127.0.0.1:"
-                + trio.node(2).clientPort() + ",127.0.0.1:" + trio.node(3).clientPort());
+        cluster = new TestCluster(dir, 3, Map.of());
+        client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort() + ",127.0.0.1:"
+                + cluster.node(2).clientPort() + ",127.0.0.1:" + cluster.node(3).clientPort());
     }
 
     @AfterEach
     void stop() {
         client.close();
-        trio.close();
+        cluster.close();
     }
 
     private PushConsumer consumer(Set<String> failing, PushConsumerOptions.Builder options) {
@@ -92,7 +91,7 @@ class FifoTest {
 
     @Test
     void keepsTheOrderOfEachGroupAndLosesNothingWhileLeadersGo() throws Exception {
-        long uid = trio.createTopic("orders", TopicSettings.getDefaultInstance());
+        long uid = cluster.createTopic("orders", 1);
         Set<String> failing = ConcurrentHashMap.newKeySet();
         try (PushConsumer one = consumer(failing, PushConsumerOptions.builder("billing"));
                 PushConsumer other = consumer(failing, PushConsumerOptions.builder("billing"));
@@ -106,10 +105,10 @@ class FifoTest {
                             .build()));
                 }
                 if (number % 20 == 10) {
-                    int leader = trio.leaderOf(uid);
-                    trio.stop(leader);
-                    Nodes.await("another leader", () -> trio.leaderOf(uid) != leader);
-                    trio.restart(leader);
+                    int leader = cluster.leaderOf(uid);
+                    cluster.stop(leader);
+                    Nodes.await("another leader", () -> cluster.leaderOf(uid) != leader);
+                    cluster.start(leader);
                 }
             }
             CompletableFuture.allOf(sends.toArray(CompletableFuture<?>[]::new)).join();
@@ -122,7 +121,7 @@ class FifoTest {
 
     @Test
     void aFailingMessageHoldsItsOwnGroupOnly() throws Exception {
-        trio.createTopic("orders", TopicSettings.getDefaultInstance());
+        cluster.createTopic("orders", 1);
         Set<String> done = ConcurrentHashMap.newKeySet();
         Set<Integer> failed = ConcurrentHashMap.newKeySet();
         try (PushConsumer consumer = client.pushConsumer(
@@ -159,7 +158,7 @@ class FifoTest {
 
     @Test
     void anOrderlyGroupConsumesAPartitionOneByOne() throws Exception {
-        trio.createTopic("orders", TopicSettings.getDefaultInstance());
+        cluster.createTopic("orders", 1);
         Set<String> failing = ConcurrentHashMap.newKeySet();
         try (Producer producer = client.producer()) {
             for (int number = 0; number < 200; number++) {

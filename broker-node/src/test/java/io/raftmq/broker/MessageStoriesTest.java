@@ -25,7 +25,6 @@ import io.raftmq.client.StartFrom;
 import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
-import io.raftmq.client.wire.proto.TopicSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,27 +51,27 @@ class MessageStoriesTest {
     static Path dir;
 
     @SuppressWarnings("NullAway.Init")
-    private static Trio trio;
+    private static TestCluster cluster;
 
     @SuppressWarnings("NullAway.Init")
     private static RaftMqClient client;
 
     @BeforeAll
     static void start() throws Exception {
-        trio = Trio.start(dir, Map.of());
-        client = RaftMqClient.connect(trio.bootstrap());
+        cluster = new TestCluster(dir, 3, Map.of());
+        client = RaftMqClient.connect(cluster.bootstrap());
     }
 
     @AfterAll
     static void stop() {
         client.close();
-        trio.close();
+        cluster.close();
     }
 
     /** Creates a topic; returns once no balance moves its lead any more, with leases that are not committed yet. */
     private static long ledByThePreferred(String topic) throws Exception {
-        long uid = trio.createTopic(topic, TopicSettings.getDefaultInstance());
-        trio.awaitPreferredLeader(uid);
+        long uid = cluster.createTopic(topic, 1);
+        cluster.awaitPreferredLeader(uid);
         return uid;
     }
 
@@ -143,7 +142,7 @@ class MessageStoriesTest {
             assertThat(Objects.requireNonNull(before.deadLetter()).attempts()).isEqualTo(2);
 
             outOfStock.set(false);
-            trio.stop(trio.leaderOf(uid));
+            cluster.stop(cluster.leaderOf(uid));
             assertThat(in(ids.get(7), "billing")).as("told by the next leader").isEqualTo(before);
             assertThat(client.admin().redeliver("billing", ids.get(7))).isTrue();
             assertThat(client.admin().redeliver("billing", ids.get(3))).isTrue();
@@ -180,8 +179,8 @@ class MessageStoriesTest {
 
     private static void restart() throws Exception {
         for (int id = 1; id <= 3; id++) {
-            if (!trio.isRunning(id)) {
-                trio.restart(id);
+            if (!cluster.isRunning(id)) {
+                cluster.start(id);
             }
         }
     }

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One node's process, set up with files from a Windows editor: who can log in, and what its log records. */
 @Tag("cluster")
+@Tag("realtime")
 class NodeLogTest {
     private static final String KEY = "k".repeat(32);
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
 import io.raftmq.meta.model.Node;
+import io.raftmq.simulation.Host;
+import io.raftmq.simulation.Simulation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,8 +23,8 @@ final class Nodes {
     /** The two test JVMs that run at once have separate ranges. */
     private static final int FIRST_PORT = 21_000 + PORTS * (Integer.getInteger("test.fork", 0) % 2);
 
-    private static final AtomicInteger NEXT_PORT =
-            new AtomicInteger((int) (ProcessHandle.current().pid() * 31 % PORTS));
+    private static final AtomicInteger NEXT_PORT = new AtomicInteger(
+            Simulation.isActive() ? 0 : (int) (ProcessHandle.current().pid() * 31 % PORTS));
 
     private Nodes() {}
 
@@ -54,12 +56,19 @@ final class Nodes {
                 "node.loops", "2",
                 "rocketmq.drain-time", "0s",
                 "shutdown.transfer", "2s"));
-        texts.put("raft.pause-tolerance", "10s"); // no test here freezes a node, but a busy machine does
         texts.putAll(more);
         return BrokerConfig.of(texts, Map.of());
     }
 
     static BrokerNode start(BrokerConfig config) throws Exception {
+        return start(new Host("n" + config.nodeId()), config);
+    }
+
+    static BrokerNode start(Host host, BrokerConfig config) throws Exception {
+        return host.call(() -> startOnCurrentHost(config));
+    }
+
+    private static BrokerNode startOnCurrentHost(BrokerConfig config) throws Exception {
         BrokerNode node = new BrokerNode(
                 config,
                 (what, cause) -> {

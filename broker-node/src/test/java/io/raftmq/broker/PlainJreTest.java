@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes and the command line tool need no more of Java than docs/operations/deploy.md names. */
 @Tag("cluster")
+@Tag("realtime")
 @Timeout(300)
 class PlainJreTest {
     private static final String MODULES = "java.se,jdk.management,jdk.unsupported";

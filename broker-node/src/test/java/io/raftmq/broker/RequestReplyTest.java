@@ -18,7 +18,6 @@ import io.raftmq.client.Replier;
 import io.raftmq.client.Requester;
 import io.raftmq.client.RequesterOptions;
 import io.raftmq.client.StartFrom;
-import io.raftmq.client.wire.proto.TopicSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,26 +45,26 @@ class RequestReplyTest {
     static Path dir;
 
     @SuppressWarnings("NullAway.Init")
-    private static Trio trio;
+    private static TestCluster cluster;
 
     @SuppressWarnings("NullAway.Init")
     private static RaftMqClient client;
 
     @BeforeAll
     static void start() throws Exception {
-        trio = Trio.start(dir, Map.of());
-        client = RaftMqClient.connect(trio.bootstrap());
+        cluster = new TestCluster(dir, 3, Map.of());
+        client = RaftMqClient.connect(cluster.bootstrap());
     }
 
     @AfterAll
     static void stop() {
         client.close();
-        trio.close();
+        cluster.close();
     }
 
     @Test
     void repliesComeBackThoughTheLeaderOfTheRepliesEnds() throws Exception {
-        trio.createTopic("questions", TopicSettings.getDefaultInstance());
+        cluster.createTopic("questions", 1);
         RequesterOptions options = RequesterOptions.builder()
                 .replyTopic("answers")
                 .replyPartitions(1)
@@ -80,11 +79,11 @@ class RequestReplyTest {
                     .isEqualTo("re: first");
 
             long answers = client.admin().describeTopic("answers").orElseThrow().uid();
-            int leader = trio.leaderOf(answers);
+            int leader = cluster.leaderOf(answers);
             List<CompletableFuture<MessageView>> asked = new ArrayList<>();
             for (int i = 0; i < 200; i++) {
                 if (i == 100) {
-                    trio.stop(leader);
+                    cluster.stop(leader);
                 }
                 asked.add(requester.requestAsync(Message.of("questions", bytes("q" + i)), PATIENCE));
             }
@@ -94,13 +93,13 @@ class RequestReplyTest {
             }
             assertThat(requester.stats().replies()).isEqualTo(201);
             assertThat(requester.stats().pending()).isZero();
-            trio.restart(leader);
+            cluster.start(leader);
         }
     }
 
     @Test
     void aRequestThatNobodyTookInTimeIsNotDelivered() throws Exception {
-        trio.awaitPreferredLeader(trio.createTopic("idle", TopicSettings.getDefaultInstance()));
+        cluster.awaitPreferredLeader(cluster.createTopic("idle", 1));
         Queue<String> taken = new ConcurrentLinkedQueue<>();
         Duration timeout = Duration.ofMillis(200);
         try (Requester requester = client.requester();
@@ -131,7 +130,7 @@ class RequestReplyTest {
 
     @Test
     void aReplyAfterTheTimeoutIsDroppedAndCounted() throws Exception {
-        trio.createTopic("slow", TopicSettings.getDefaultInstance());
+        cluster.createTopic("slow", 1);
         CountDownLatch mayAnswer = new CountDownLatch(1);
         try (Requester requester = client.requester();
                 Replier replier = client.replier();
@@ -167,7 +166,7 @@ class RequestReplyTest {
 
     @Test
     void requestersThatShareThePartitionOfTheRepliesGetTheirOwn() throws Exception {
-        trio.createTopic("shared", TopicSettings.getDefaultInstance());
+        cluster.createTopic("shared", 1);
         RequesterOptions options = RequesterOptions.builder()
                 .replyTopic("shared-answers")
                 .replyPartitions(1)
@@ -193,7 +192,7 @@ class RequestReplyTest {
 
     @Test
     void atTheBoundRequestsAreRefusedAndClosingFailsWhatWaits() throws Exception {
-        trio.createTopic("nobody", TopicSettings.getDefaultInstance());
+        cluster.createTopic("nobody", 1);
         RequesterOptions options = RequesterOptions.builder().maxPending(1).build();
         Requester requester = client.requester(options);
         CompletableFuture<MessageView> waiting =

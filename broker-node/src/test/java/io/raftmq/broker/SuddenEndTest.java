@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /** A process that meets a fatal fault ends, whatever its threads are doing. */
 @Tag("cluster")
+@Tag("realtime")
 class SuddenEndTest {
     private static final int PATIENCE_SECONDS = 60;
 

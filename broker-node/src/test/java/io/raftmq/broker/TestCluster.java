@@ -15,6 +15,8 @@ import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.PartitionInfo;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
+import io.raftmq.client.wire.proto.TopicSettings;
+import io.raftmq.simulation.Host;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -28,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -38,6 +41,7 @@ final class TestCluster implements AutoCloseable {
     private final Path dir;
     private final Map<Integer, Map<String, String>> settings = new HashMap<>();
     private final Map<Integer, BrokerNode> nodes = new ConcurrentSkipListMap<>();
+    private final Map<Integer, Host> hosts = new ConcurrentSkipListMap<>();
 
     /** Founds a cluster of nodes 1 to {@code founders}; waits until it serves. */
     TestCluster(Path dir, int founders, Map<String, String> more) throws Exception {
@@ -57,13 +61,7 @@ final class TestCluster implements AutoCloseable {
             settings.get(id).put("raft.port", Integer.toString(raft));
         }
         settings.values().forEach(each -> each.put("cluster.initial", String.join(",", list)));
-        Map<Integer, CompletableFuture<BrokerNode>> starting = IntStream.rangeClosed(1, founders)
-                .boxed()
-                .collect(Collectors.toMap(id -> id, id -> CompletableFuture.supplyAsync(() -> open(id))));
-        starting.forEach((id, node) -> nodes.put(id, node.join()));
-        for (int id = 1; id <= founders; id++) {
-            awaitReady(id);
-        }
+        startTogether(IntStream.rangeClosed(1, founders).toArray());
         // The last founder's registration raises the feature level, and the others are ready before they apply it.
         Nodes.awaitMetadataSpread(nodes.values());
     }
@@ -136,6 +134,18 @@ final class TestCluster implements AutoCloseable {
         return Objects.requireNonNull(nodes.get(id));
     }
 
+    /** The node's host, for injecting faults. It stays the same across restarts. */
+    Host host(int id) {
+        return hosts.computeIfAbsent(id, key -> new Host("n" + id));
+    }
+
+    /** The client addresses of the running nodes. */
+    String bootstrap() {
+        return nodes.values().stream()
+                .map(node -> "127.0.0.1:" + node.clientPort())
+                .collect(Collectors.joining(","));
+    }
+
     /** What a configuration file of the node would hold. */
     Map<String, String> settings(int id) {
         return Map.copyOf(settings.get(id));
@@ -168,9 +178,14 @@ final class TestCluster implements AutoCloseable {
 
     /** Creates a topic of three replicas; answers its uid. */
     long createTopic(String name, int partitions) throws Exception {
+        return createTopic(name, partitions, TopicSettings.getDefaultInstance());
+    }
+
+    long createTopic(String name, int partitions, TopicSettings topicSettings) throws Exception {
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions)
+                .setSettings(topicSettings)
                 .build();
         WireProbe.Reply reply = askUntilDecided(ApiKey.CREATE_TOPIC, request);
         if (reply.failed() && reply.code() == ErrorCode.TOPIC_EXISTS) {
@@ -253,20 +268,33 @@ final class TestCluster implements AutoCloseable {
 
     /** Sends as an idempotent producer, again after every failure: a message is stored once. Answers its offset. */
     long produce(long uid, int number) throws Exception {
-        byte[] batch = WireProbe.batch(PRODUCER, number, body(number).getBytes(UTF_8));
+        return produce(uid, number, body(number).getBytes(UTF_8));
+    }
+
+    long produce(long uid, int sequence, byte[] body) throws Exception {
         ProduceRequest request = ProduceRequest.newBuilder().setTopicUid(uid).build();
-        long[] offset = new long[1];
-        Nodes.await("message " + number + " stored", () -> {
+        return askLeader(
+                        uid,
+                        ApiKey.PRODUCE,
+                        request,
+                        WireProbe.batch(PRODUCER, sequence, body),
+                        reply -> !reply.failed())
+                .as(ProduceResponse.parser())
+                .getBaseOffset();
+    }
+
+    /** Repeats a request to the leader of a topic's first partition until the response is the expected one. */
+    WireProbe.Reply askLeader(
+            long uid, ApiKey<?, ?> api, MessageLite request, byte[] payload, Predicate<WireProbe.Reply> expected)
+            throws Exception {
+        WireProbe.Reply[] reply = new WireProbe.Reply[1];
+        Nodes.await("the response to " + api, () -> {
             try (WireProbe probe = new WireProbe(node(leaderOf(uid)).clientPort())) {
-                WireProbe.Reply reply = probe.ask(ApiKey.PRODUCE, request, batch);
-                if (reply.failed()) {
-                    return false;
-                }
-                offset[0] = reply.as(ProduceResponse.parser()).getBaseOffset();
-                return true;
+                reply[0] = probe.ask(api, request, payload);
+                return expected.test(reply[0]);
             }
         });
-        return offset[0];
+        return reply[0];
     }
 
     /** Everything in a topic's first partition, from its leader. */
@@ -320,7 +348,7 @@ final class TestCluster implements AutoCloseable {
 
     private BrokerNode open(int id) {
         try {
-            return Nodes.start(Nodes.config(id, directory(id), settings.getOrDefault(id, Map.of())));
+            return Nodes.start(host(id), Nodes.config(id, directory(id), settings.getOrDefault(id, Map.of())));
         } catch (Exception e) {
             throw new AssertionError("node " + id, e);
         }

@@ -36,52 +36,54 @@ class ThreeNodesLimitsTest {
 
     @Test
     void aFollowerThatWasAwayForATrimAgreesOnceItIsBack() throws Exception {
-        try (Trio trio = Trio.start(dir, Map.of("retention.check", "100ms"))) {
-            long uid = trio.createTopic(
-                    "t", TopicSettings.newBuilder().setRetentionBytes(4 * MIB).build());
+        try (TestCluster cluster = new TestCluster(dir, 3, Map.of("retention.check", "100ms"))) {
+            long uid = cluster.createTopic(
+                    "t",
+                    1,
+                    TopicSettings.newBuilder().setRetentionBytes(4 * MIB).build());
             byte[] body = new byte[MIB];
             new Random(4).nextBytes(body);
-            trio.produce(uid, 0, body);
-            int away = followerOf(trio, uid);
-            trio.stop(away);
+            cluster.produce(uid, 0, body);
+            int away = followerOf(cluster, uid);
+            cluster.stop(away);
             for (int i = 1; i < 40; i++) {
-                trio.produce(uid, i, body);
+                cluster.produce(uid, i, body);
             }
-            Nodes.await("trimmed", () -> offsets(trio, uid).getLogStartOffset() == 37);
-            trio.restart(away);
-            lead(trio, "t", uid, away);
-            assertThat(offsets(trio, uid).getLogStartOffset()).isEqualTo(37);
-            assertThat(offsets(trio, uid).getEndOffset()).isEqualTo(40);
-            assertThat(fetch(trio, uid, 37).orElseThrow())
+            Nodes.await("trimmed", () -> offsets(cluster, uid).getLogStartOffset() == 37);
+            cluster.start(away);
+            lead(cluster, "t", uid, away);
+            assertThat(offsets(cluster, uid).getLogStartOffset()).isEqualTo(37);
+            assertThat(offsets(cluster, uid).getEndOffset()).isEqualTo(40);
+            assertThat(fetch(cluster, uid, 37).orElseThrow())
                     .hasSize(3)
                     .allSatisfy(each -> assertThat(each).isEqualTo(body));
             FetchRequest below =
                     FetchRequest.newBuilder().setTopicUid(uid).setOffset(36).build();
             WireProbe.Reply refused =
-                    trio.askLeader(uid, ApiKey.FETCH, below, new byte[0], reply -> !is(reply, ErrorCode.NOT_LEADER));
+                    cluster.askLeader(uid, ApiKey.FETCH, below, new byte[0], reply -> !is(reply, ErrorCode.NOT_LEADER));
             assertThat(SingleNode.code(refused)).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
-            assertThat(trio.produce(uid, 40, body)).isEqualTo(40);
+            assertThat(cluster.produce(uid, 40, body)).isEqualTo(40);
         }
     }
 
     @Test
     void aNodeWhoseLogIsDamagedLosesNothingThatWasAcknowledged() throws Exception {
-        try (Trio trio = Trio.start(dir, Map.of())) {
-            long uid = trio.createTopic("t", TopicSettings.getDefaultInstance());
+        try (TestCluster cluster = new TestCluster(dir, 3, Map.of())) {
+            long uid = cluster.createTopic("t", 1);
             for (int i = 0; i < 20; i++) {
-                assertThat(trio.produce(uid, i, text(i))).isEqualTo(i);
+                assertThat(cluster.produce(uid, i, text(i))).isEqualTo(i);
             }
-            int damaged = trio.leaderOf(uid);
-            trio.stop(damaged);
-            new DamagedFiles(trio.dataOf(damaged).resolve("store/log")).flipByteIn(text(10));
+            int damaged = cluster.leaderOf(uid);
+            cluster.stop(damaged);
+            new DamagedFiles(cluster.directory(damaged).resolve("store/log")).flipByteIn(text(10));
             for (int i = 20; i < 30; i++) {
-                assertThat(trio.produce(uid, i, text(i))).isEqualTo(i);
+                assertThat(cluster.produce(uid, i, text(i))).isEqualTo(i);
             }
-            trio.restart(damaged);
+            cluster.start(damaged);
             for (int i = 30; i < 40; i++) {
-                assertThat(trio.produce(uid, i, text(i))).isEqualTo(i);
+                assertThat(cluster.produce(uid, i, text(i))).isEqualTo(i);
             }
-            assertThat(fetch(trio, uid, 0).orElseThrow())
+            assertThat(fetch(cluster, uid, 0).orElseThrow())
                     .extracting(each -> new String(each, UTF_8))
                     .containsExactlyElementsOf(IntStream.range(0, 40)
                             .mapToObj(i -> new String(text(i), UTF_8))
@@ -92,25 +94,25 @@ class ThreeNodesLimitsTest {
     @Test
     void logsThatFillUpFromSeveralLeadersAtOnceStopNobody() throws Exception {
         Map<String, String> settings = Map.of("log.max.bytes", "128MiB", "retention.check", "1h");
-        try (Trio trio = Trio.start(dir, settings)) {
+        try (TestCluster cluster = new TestCluster(dir, 3, settings)) {
             byte[] body = new byte[MIB];
             new Random(8).nextBytes(body);
             long[] topics = new long[3];
             for (int i = 0; i < topics.length; i++) {
-                topics[i] = trio.createTopic("t" + i, TopicSettings.getDefaultInstance());
-                lead(trio, "t" + i, topics[i], i + 1);
+                topics[i] = cluster.createTopic("t" + i, 1);
+                lead(cluster, "t" + i, topics[i], i + 1);
             }
             for (int i = 0; i < 60; i++) {
                 for (long topic : topics) {
-                    assertThat(trio.produce(topic, i, body)).isEqualTo(i);
+                    assertThat(cluster.produce(topic, i, body)).isEqualTo(i);
                 }
             }
             for (int id = 1; id <= 3; id++) {
-                assertThat(trio.node(id).view().host().quarantined()).isEmpty();
-                assertThat(trio.node(id).view().store().stats().logBytes()).isLessThanOrEqualTo(128 * MIB);
+                assertThat(cluster.node(id).view().host().quarantined()).isEmpty();
+                assertThat(cluster.node(id).view().store().stats().logBytes()).isLessThanOrEqualTo(128 * MIB);
             }
             for (long topic : topics) {
-                assertThat(retained(trio, topic))
+                assertThat(retained(cluster, topic))
                         .hasSizeBetween(1, 59)
                         .allSatisfy(each -> assertThat(each).isEqualTo(body));
             }
@@ -129,42 +131,43 @@ class ThreeNodesLimitsTest {
         }
     }
 
-    private static int followerOf(Trio trio, long uid) throws Exception {
-        return trio.leaderOf(uid) % 3 + 1;
+    private static int followerOf(TestCluster cluster, long uid) throws Exception {
+        return cluster.leaderOf(uid) % 3 + 1;
     }
 
     /** Makes a node the leader: it has caught up then, since who lacks something is not elected. */
-    private static void lead(Trio trio, String topic, long uid, int id) throws Exception {
+    private static void lead(TestCluster cluster, String topic, long uid, int id) throws Exception {
         TransferLeaderRequest transfer =
                 TransferLeaderRequest.newBuilder().setTopic(topic).setNodeId(id).build();
         Nodes.await("node " + id + " leads", () -> {
-            PartitionRuntime replica = trio.node(id).view().partitions().get(new GroupId(uid, 0));
+            PartitionRuntime replica = cluster.node(id).view().partitions().get(new GroupId(uid, 0));
             if (replica != null && replica.status().leads()) {
-                return trio.leaderOf(uid) == id;
+                return cluster.leaderOf(uid) == id;
             }
-            try (WireProbe probe = new WireProbe(trio.node(trio.leaderOf(uid)).clientPort())) {
+            try (WireProbe probe =
+                    new WireProbe(cluster.node(cluster.leaderOf(uid)).clientPort())) {
                 probe.ask(ApiKey.TRANSFER_LEADER, transfer);
             }
             return false;
         });
     }
 
-    private static ListOffsetsResponse offsets(Trio trio, long uid) throws Exception {
+    private static ListOffsetsResponse offsets(TestCluster cluster, long uid) throws Exception {
         ListOffsetsRequest earliest = ListOffsetsRequest.newBuilder()
                 .setTopicUid(uid)
                 .setEarliest(true)
                 .build();
-        return trio.askLeader(uid, ApiKey.LIST_OFFSETS, earliest, new byte[0], reply -> !reply.failed())
+        return cluster.askLeader(uid, ApiKey.LIST_OFFSETS, earliest, new byte[0], reply -> !reply.failed())
                 .as(ListOffsetsResponse.parser());
     }
 
     /** Everything from the first retained offset on: messages go on being trimmed while it is read. */
-    private static List<byte[]> retained(Trio trio, long uid) throws Exception {
+    private static List<byte[]> retained(TestCluster cluster, long uid) throws Exception {
         List<byte[]> all = new ArrayList<>();
         Nodes.await("read from the first offset to the last", () -> {
-            ListOffsetsResponse offsets = offsets(trio, uid);
+            ListOffsetsResponse offsets = offsets(cluster, uid);
             assertThat(offsets.getLogStartOffset()).isPositive();
-            Optional<List<byte[]>> read = fetch(trio, uid, offsets.getLogStartOffset());
+            Optional<List<byte[]>> read = fetch(cluster, uid, offsets.getLogStartOffset());
             read.ifPresent(messages -> {
                 assertThat(messages).hasSize((int) (60 - offsets.getLogStartOffset()));
                 all.addAll(messages);
@@ -175,7 +178,7 @@ class ThreeNodesLimitsTest {
     }
 
     /** Everything from there on; nothing, if some of it was trimmed before it was read. */
-    private static Optional<List<byte[]>> fetch(Trio trio, long uid, long from) throws Exception {
+    private static Optional<List<byte[]>> fetch(TestCluster cluster, long uid, long from) throws Exception {
         List<byte[]> all = new ArrayList<>();
         long end;
         do {
@@ -184,7 +187,7 @@ class ThreeNodesLimitsTest {
                     .setOffset(from + all.size())
                     .setMaxBytes(4 * MIB)
                     .build();
-            WireProbe.Reply reply = trio.askLeader(
+            WireProbe.Reply reply = cluster.askLeader(
                     uid,
                     ApiKey.FETCH,
                     request,

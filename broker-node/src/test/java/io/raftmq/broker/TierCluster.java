@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes with tiered storage in a directory, tiny chunks and a store that can fail. */
@@ -54,8 +53,7 @@ public final class TierCluster implements AutoCloseable {
                 () -> nodes().stream().allMatch(node -> node.view().tier().isVerified()));
         Nodes.awaitMetadataSpread(nodes());
         intercept();
-        client = RaftMqClient.connect(
-                nodes().stream().map(node -> "127.0.0.1:" + node.clientPort()).collect(Collectors.joining(",")));
+        client = RaftMqClient.connect(cluster.bootstrap());
     }
 
     public static TierCluster start(Path dir, int nodes) throws Exception {

@@ -27,7 +27,6 @@ import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.client.TransactionResult;
-import io.raftmq.client.wire.proto.TopicSettings;
 import io.raftmq.store.GroupId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,26 +63,26 @@ class TransactionsTest {
     static Path dir;
 
     @SuppressWarnings("NullAway.Init")
-    private static Trio trio;
+    private static TestCluster cluster;
 
     @SuppressWarnings("NullAway.Init")
     private static RaftMqClient client;
 
     @BeforeAll
     static void start() throws Exception {
-        trio = Trio.start(dir, Map.of());
-        client = RaftMqClient.connect(trio.bootstrap());
+        cluster = new TestCluster(dir, 3, Map.of());
+        client = RaftMqClient.connect(cluster.bootstrap());
     }
 
     @AfterAll
     static void stop() {
         client.close();
-        trio.close();
+        cluster.close();
     }
 
     @Test
     void whatIsCommittedIsSeenAndWhatIsRolledBackNeverIs() throws Exception {
-        trio.createTopic("plain", TopicSettings.getDefaultInstance());
+        cluster.createTopic("plain", 1);
         try (TransactionProducer producer = producer("plain", NOBODY_KNOWS)) {
             for (int i = 0; i < 10; i++) {
                 TransactionDecision decision = i % 2 == 0 ? TransactionDecision.COMMIT : TransactionDecision.ROLLBACK;
@@ -99,17 +98,17 @@ class TransactionsTest {
 
     @Test
     void anotherNodeLearnsExactlyWhereChecksAreDue() throws Exception {
-        GroupId undecided = new GroupId(trio.createTopic("due", TopicSettings.getDefaultInstance()), 0);
+        GroupId undecided = new GroupId(cluster.createTopic("due", 1), 0);
         TransactionProducerOptions options = TransactionProducerOptions.builder("due-group")
                 .topic("due")
                 .firstCheck(Duration.ofMillis(300))
                 .checkInterval(Duration.ofMillis(200))
                 .build();
-        try (RaftMqClient leaving = RaftMqClient.connect(trio.bootstrap());
+        try (RaftMqClient leaving = RaftMqClient.connect(cluster.bootstrap());
                 TransactionProducer producer = leaving.transactionProducer(options, NOBODY_KNOWS)) {
             producer.begin(List.of(message("due", 1)));
         }
-        GatewayServices node = trio.node(1).services();
+        GatewayServices node = cluster.node(1).services();
         int noNode = -1; // so that it asks every node over the network
         DueChecks checks = new DueChecks(noNode, new GatewayPeers(node.links(), node.api()::image), node.api()::image);
 
@@ -125,7 +124,7 @@ class TransactionsTest {
 
     @Test
     void aDecisionIsMadeOnceWhoeverMakesIt() throws Exception {
-        trio.createTopic("once", TopicSettings.getDefaultInstance());
+        cluster.createTopic("once", 1);
         try (TransactionProducer producer = producer("once", NOBODY_KNOWS)) {
             Transaction committed = producer.begin(List.of(message("once", 1)));
             assertThat(visible("once")).isEmpty();
@@ -153,14 +152,14 @@ class TransactionsTest {
 
     @Test
     void aHalfMessageOutlivesItsLeaderAndIsCommittedAtTheNextOne() throws Exception {
-        long uid = trio.createTopic("half", TopicSettings.getDefaultInstance());
+        long uid = cluster.createTopic("half", 1);
         try (TransactionProducer producer = producer("half", NOBODY_KNOWS)) {
             List<Transaction> open = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
                 open.add(producer.begin(List.of(message("half", i))));
             }
-            int leader = trio.leaderOf(uid);
-            trio.stop(leader);
+            int leader = cluster.leaderOf(uid);
+            cluster.stop(leader);
             for (int i = 0; i < 20; i++) {
                 if (i % 2 == 0) {
                     open.get(i).commit();
@@ -169,16 +168,16 @@ class TransactionsTest {
                 }
             }
             assertThat(visible("half")).containsExactly(even(20));
-            trio.restart(leader);
+            cluster.start(leader);
         }
     }
 
     @Test
     void commitsOnTheirWayWhileTheLeaderEndsTakeEffectOnce() throws Exception {
-        long uid = trio.createTopic("onTheWay", TopicSettings.getDefaultInstance());
+        long uid = cluster.createTopic("onTheWay", 1);
         ExecutorService senders = Executors.newFixedThreadPool(8);
         try (TransactionProducer producer = producer("onTheWay", NOBODY_KNOWS)) {
-            int leader = trio.leaderOf(uid);
+            int leader = cluster.leaderOf(uid);
             AtomicInteger begun = new AtomicInteger();
             List<CompletableFuture<SendReceipt>> committing = new ArrayList<>();
             for (int i = 0; i < 400; i++) {
@@ -191,7 +190,7 @@ class TransactionsTest {
                         senders));
             }
             Nodes.await("some on the way", () -> begun.get() > 100);
-            trio.stop(leader);
+            cluster.stop(leader);
             Set<Long> offsets = new TreeSet<>();
             for (CompletableFuture<SendReceipt> each : committing) {
                 offsets.add(each.get(60, TimeUnit.SECONDS).offset());
@@ -200,7 +199,7 @@ class TransactionsTest {
             assertThat(visible("onTheWay"))
                     .containsExactlyInAnyOrderElementsOf(
                             IntStream.range(0, 400).mapToObj(Integer::toString).toList());
-            trio.restart(leader);
+            cluster.start(leader);
         } finally {
             senders.shutdownNow();
         }
@@ -208,7 +207,7 @@ class TransactionsTest {
 
     @Test
     void afterTheirProducerAndTheLeaderAreGoneAnotherProducerOfTheGroupIsAsked() throws Exception {
-        long uid = trio.createTopic("asked", TopicSettings.getDefaultInstance());
+        long uid = cluster.createTopic("asked", 1);
         TransactionProducerOptions options = TransactionProducerOptions.builder("asked-group")
                 .topic("asked")
                 .firstCheck(Duration.ofMillis(500))
@@ -219,8 +218,8 @@ class TransactionsTest {
                 first.begin(List.of(message("asked", i)));
             }
         }
-        int leader = trio.leaderOf(uid);
-        trio.stop(leader);
+        int leader = cluster.leaderOf(uid);
+        cluster.stop(leader);
         Map<String, Integer> asked = new ConcurrentHashMap<>();
         TransactionChecker checker = question -> {
             String body = new String(question.message().body(), UTF_8);
@@ -239,12 +238,12 @@ class TransactionsTest {
                     "all decisions are counted",
                     () -> second.stats().committed() == 10 && second.stats().rolledBack() == 10);
         }
-        trio.restart(leader);
+        cluster.start(leader);
     }
 
     @Test
     void whatNobodyDecidesIsRolledBackAtItsTimeout() throws Exception {
-        trio.createTopic("forced", TopicSettings.getDefaultInstance());
+        cluster.createTopic("forced", 1);
         TransactionProducerOptions options = TransactionProducerOptions.builder("forced-group")
                 .topic("forced")
                 .firstCheck(Duration.ofMillis(300))
@@ -287,7 +286,7 @@ class TransactionsTest {
 
     @Test
     void aMessageIsSeenSoonAfterItsCommit() throws Exception {
-        trio.createTopic("soon", TopicSettings.getDefaultInstance());
+        cluster.createTopic("soon", 1);
         Map<String, Long> seenNanos = new ConcurrentHashMap<>();
         PushConsumerOptions options = PushConsumerOptions.builder("soon-readers")
                 .subscribe("soon")
