@@ -63,6 +63,12 @@
           </exclusions>
         </dependency>
         <dependency>
+          <groupId>io.raftmq</groupId>
+          <artifactId>simulation</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>org.junit.jupiter</groupId>
           <artifactId>junit-jupiter</artifactId>
           <scope>test</scope>
@@ -109,10 +115,7 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
-                <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true</argLine>
-                <environmentVariables>
-                  <TEST_RAFTMQ_FIXED_DISK>true</TEST_RAFTMQ_FIXED_DISK>
-                </environmentVariables>
+                <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -XX:MetaspaceSize=256m -XX:-UsePerfData -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dcom.google.protobuf.use_unsafe_pre22_gencode=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</argLine>
                 <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
                 <systemPropertyVariables>
                   <raftmq.deploy>${project.basedir}/../../../deploy</raftmq.deploy>

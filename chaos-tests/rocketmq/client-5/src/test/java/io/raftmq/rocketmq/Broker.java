@@ -1,22 +1,21 @@
 package io.raftmq.rocketmq;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.simulation.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The cluster under test. All tests of a run share one, with {@code -Drocketmq.nodes} nodes (default 3). With
+ * The cluster under test. Most tests share one, with {@code -Drocketmq.nodes} nodes (default 3). With
  * {@code -Drocketmq.external=127.0.0.1:PORT} they use a real RocketMQ at that name server address instead.
  */
 public final class Broker implements AutoCloseable {
@@ -26,102 +25,83 @@ public final class Broker implements AutoCloseable {
     /** A setting for fault and contract tests. The default follows the cores, so a small machine would test only one event loop. */
     public static final String SEVERAL_LOOPS = "node.loops=" + (FORCED_LOOPS == null ? "4" : FORCED_LOOPS);
 
-    private static final String EXTERNAL = System.getProperty("rocketmq.external", "");
-    private static final Path DEPLOY =
+    static final Path DEPLOY =
             Path.of(System.getProperty("raftmq.deploy")).toAbsolutePath().normalize();
-    private static final Path WORK = ClientEnvironment.WORK;
-    /** Held until the JVM exits. */
-    private static final List<ServerSocket> RESERVED = new CopyOnWriteArrayList<>();
 
-    /** Keeps a busy machine from causing elections. The chaos tests start their own clusters, with the default. */
-    private static final String PAUSE_TOLERANCE = "raft.pause-tolerance=";
+    private static final String EXTERNAL = System.getProperty("rocketmq.external", "");
 
     private static Broker shared;
 
-    private final Path dir;
-    private final String status;
+    // Both are null for an external RocketMQ.
+    private final BrokerLayout layout;
+    private final BrokerNodes nodes;
+    private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** What the commands need to reach a cluster with access control or TLS. */
-    private final Map<String, String> environment = new HashMap<>();
-
-    private volatile Path scripts = DEPLOY;
-
-    private Broker() {
-        dir = null;
-        status = "\"namesrv\":\"" + EXTERNAL + "\"";
-    }
-
-    private Broker(Path scripts, String name, int nodes, int standby, String... settings) {
-        this.scripts = scripts;
-        dir = WORK.resolve(name);
-        if (Files.exists(dir.resolve("cluster.conf"))) {
-            cluster("wipe");
-        }
-        List<String> start = new ArrayList<>(List.of(
-                "start",
-                "--nodes",
-                "" + nodes,
-                "--base-port",
-                "" + freeBasePort(),
-                "--set",
-                "log.segment.bytes=32MiB"));
-        if (scripts.equals(DEPLOY) && Arrays.stream(settings).noneMatch(each -> each.startsWith(PAUSE_TOLERANCE))) {
-            start.addAll(List.of("--set", PAUSE_TOLERANCE + "10s"));
-        }
-        if (!scripts.equals(DEPLOY)) {
-            // A release sees how full the host's disk really is.
-            start.addAll(List.of("--set", "disk.trim.percent=99", "--set", "disk.refuse.percent=100"));
-        }
-        if (standby > 0) {
-            start.addAll(List.of("--standby", "" + standby));
-        }
-        if (FORCED_LOOPS != null) {
-            start.addAll(List.of("--set", SEVERAL_LOOPS));
-        }
-        for (String setting : settings) {
-            start.addAll(List.of("--set", setting));
-            String value = setting.substring(setting.indexOf('=') + 1);
-            if (setting.startsWith("access.key-file=")) {
-                environment.put("RAFTMQ_KEY_FILE", value);
-            } else if (setting.startsWith("client.tls.authority=")) {
-                environment.put("RAFTMQ_TLS_AUTHORITY", value);
-            }
-        }
-        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
-        cluster(start.toArray(String[]::new));
-        status = cluster("status", "--json");
+    private Broker(BrokerLayout layout, BrokerNodes nodes) {
+        this.layout = layout;
+        this.nodes = nodes;
     }
 
     public static synchronized Broker shared() {
-        if (shared == null) {
-            shared = isRaftMq() ? start("shared", Integer.getInteger("rocketmq.nodes", 3)) : new Broker();
+        if (shared == null || shared.closed.get()) {
+            shared = isRaftMq() ? start("shared", Integer.getInteger("rocketmq.nodes", 3)) : new Broker(null, null);
         }
         return shared;
     }
 
-    /** A RaftMQ cluster for one test class, with settings as KEY=VALUE. */
+    /** Starts a cluster in this JVM. A setting is KEY=VALUE, or N:KEY=VALUE for node N alone. */
     public static Broker start(String name, int nodes, String... settings) {
-        return new Broker(DEPLOY, name, nodes, 0, settings);
+        return startSites(name, nodes, 0, settings);
+    }
+
+    /** Starts a cluster in this JVM whose first nodes are the active site a, and whose last are the standby site b. */
+    public static Broker startSites(String name, int active, int standby, String... settings) {
+        BrokerLayout layout = new BrokerLayout(name, active, standby, settings);
+        return open(layout, new BrokerHosts(layout));
+    }
+
+    /** Starts a cluster of processes with deploy/cluster. It needs real time. */
+    public static Broker startProcesses(String name, int nodes, String... settings) {
+        return startRelease(DEPLOY, name, nodes, settings);
     }
 
     /** The same, with the scripts and jars in a release's deploy directory. */
     public static Broker startRelease(Path deploy, String name, int nodes, String... settings) {
-        return new Broker(deploy, name, nodes, 0, settings);
+        BrokerLayout layout = new BrokerLayout(name, nodes, 0, settings);
+        return open(layout, new BrokerProcesses(deploy, layout));
     }
 
-    /** A cluster whose first nodes are the active site a, and whose last are the standby site b. */
-    public static Broker startSites(String name, int active, int standby, String... settings) {
-        return new Broker(DEPLOY, name, active, standby, settings);
-    }
-
-    /** Nodes that start from now on run today's jars. */
-    public void useCurrentBuild() {
-        scripts = DEPLOY;
+    private static Broker open(BrokerLayout layout, BrokerNodes nodes) {
+        Broker broker = new Broker(layout, nodes);
+        BrokerExtension.OPEN.add(broker);
+        try {
+            nodes.create();
+            return broker;
+        } catch (RuntimeException | AssertionError e) {
+            try (broker) {
+                throw e;
+            }
+        }
     }
 
     /** False against a real RocketMQ, where tests of intended differences expect its behaviour or are skipped. */
     public static boolean isRaftMq() {
         return EXTERNAL.isEmpty();
+    }
+
+    /** The jars of the broker and the native client. */
+    public static Path lib() {
+        return DEPLOY.resolve("target/lib");
+    }
+
+    /** Reserves the 199 ports above the result until the JVM exits. */
+    public static int freeBasePort() {
+        return BrokerPorts.reserve();
+    }
+
+    /** The ids of all nodes, running or not. */
+    public List<Integer> nodes() {
+        return layout.ids();
     }
 
     public String nameServers() {
@@ -133,112 +113,153 @@ public final class Broker implements AutoCloseable {
         return String.join(",", values("client"));
     }
 
-    /** A text field of every node in the cluster's status. */
-    public List<String> values(String key) {
-        return Pattern.compile("\"" + key + "\":\"([^\"]*)\"")
-                .matcher(status)
-                .results()
-                .map(found -> found.group(1))
-                .toList();
+    /** Every node's address of a kind: client, raft, http, namesrv or grpc. */
+    public List<String> values(String kind) {
+        if (layout == null) {
+            return kind.equals("namesrv") ? List.of(EXTERNAL) : List.of();
+        }
+        return nodes().stream().map(node -> layout.address(kind, node)).toList();
     }
 
-    /** The jars of the broker and the native client. */
-    public static Path lib() {
-        return DEPLOY.resolve("target/lib");
-    }
-
-    /** Runs a verb of deploy/cluster and returns its output. */
-    public String cluster(String... arguments) {
-        return run("cluster", List.of(arguments), List.of("--dir", dir.toString()));
-    }
-
-    /** Holds nN.pid, nN.log and the directory nN of each node. */
+    /** Holds the logs, the directory nN of each node, and nN.pid for a process. */
     public Path directory() {
-        return dir;
+        return layout.directory();
     }
 
     /** What all nodes have logged. */
     public String logs() throws IOException {
         StringBuilder text = new StringBuilder();
-        try (var files = Files.newDirectoryStream(dir, "n*.log")) {
+        try (var files = Files.newDirectoryStream(directory(), "n*.log")) {
             for (Path file : files) {
-                text.append(new String(Files.readAllBytes(file), java.nio.charset.StandardCharsets.UTF_8));
+                text.append(new String(Files.readAllBytes(file), UTF_8));
             }
         }
         return text.toString();
     }
 
-    /** Runs the raftmq command and returns its output. */
+    /** Runs the raftmq command and returns its output. Throws AssertionError, with the output, if it fails. */
     public String raftmq(String... arguments) {
-        return run("raftmq", List.of("--bootstrap", bootstrap()), List.of(arguments));
+        List<String> line = new ArrayList<>(List.of("--bootstrap", bootstrap()));
+        layout.setting("access.key-file").ifPresent(file -> line.add("--key-file=" + file));
+        layout.setting("client.tls.authority").ifPresent(file -> line.add("--tls-authority=" + file));
+        line.addAll(List.of(arguments));
+        return nodes.raftmq(line);
     }
 
-    /** Runs raftmq recover on a stopped node. */
-    public void recover(int node, String... options) {
-        run(
-                "raftmq",
-                List.of(
-                        "recover",
-                        "--config",
-                        dir.resolve("n" + node + "/node.properties").toString()),
-                List.of(options));
+    /** Runs raftmq recover on a stopped node, and returns its output. */
+    public String recover(int node, String... options) {
+        List<String> line = new ArrayList<>(
+                List.of("recover", "--config", layout.configFile(node).toString()));
+        line.addAll(List.of(options));
+        return nodes.raftmq(line);
     }
 
+    /** Sends SIGKILL to processes. A node in this JVM closes without a drain or a leadership transfer, once it is not frozen. */
+    public void kill(int... ids) {
+        nodes.kill(ids);
+    }
+
+    /** Stops the nodes gracefully, all at once. */
+    public void stop(int... ids) {
+        nodes.stop(ids);
+    }
+
+    /** Stops the nodes if they run, starts them, and waits until they are ready. */
+    public void restart(int... ids) {
+        nodes.restart(ids);
+    }
+
+    /** Stops the nodes and deletes their data. */
+    public void wipe(int... ids) {
+        nodes.wipe(ids);
+    }
+
+    // Only for nodes in this JVM.
+
+    /** A node keeps its host, and so its faults, across restarts. */
+    public Host host(int node) {
+        return hosts().host(node);
+    }
+
+    /** Returns at once. It needs virtual time. */
+    public void freeze(int node, Duration duration) {
+        host(node).freeze(duration);
+    }
+
+    public boolean isRunning(int node) {
+        return hosts().isRunning(node);
+    }
+
+    /** Starts those of the nodes that do not run, without waiting for them. */
+    public void launch(int... ids) {
+        hosts().launch(ids);
+    }
+
+    public void awaitReady(int... ids) {
+        hosts().awaitReady(ids);
+    }
+
+    /** Adds or replaces settings for later starts. */
+    public void set(String... settings) {
+        hosts().set(settings);
+    }
+
+    /** Why the node has stopped by itself or could not start. A failure that was taken does not fail the test. */
+    public Optional<Throwable> takeFailure(int node) {
+        return hosts().takeFailure(node);
+    }
+
+    // Only for processes.
+
+    /** Runs a verb of deploy/cluster and returns its output. */
+    public String cluster(String... arguments) {
+        return processes().cluster(List.of(arguments));
+    }
+
+    /** Nodes that start from now on run the current build's jars. */
+    public void useCurrentBuild() {
+        processes().useCurrentBuild();
+    }
+
+    /** Stops all nodes. Throws AssertionError if one has failed. */
     @Override
     public void close() {
-        if (dir != null) {
-            cluster("stop");
+        if (nodes != null && !closed.getAndSet(true)) {
+            BrokerExtension.OPEN.remove(this);
+            nodes.close();
+            BrokerPorts.release(layout.basePort());
+            assertNoFailure();
+            if (nodes instanceof BrokerProcesses) {
+                assertNoFatalErrorLogged();
+            }
         }
     }
 
-    private String run(String script, List<String> first, List<String> second) {
-        List<String> command = new ArrayList<>(List.of(scripts.resolve(script).toString()));
-        command.addAll(first);
-        command.addAll(second);
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().putAll(environment);
-        builder.environment().put("RAFTMQ_NO_BUILD", "yes");
-        builder.environment().put("RAFTMQ_START_SECONDS", "240");
-        builder.environment().computeIfAbsent("RAFTMQ_JVM_OPTS", name -> BrokerClasses.jvmOptions(DEPLOY));
+    private void assertNoFatalErrorLogged() {
         try {
-            Process process = builder.start();
-            String output =
-                    new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-            if (process.onExit().join().exitValue() != 0) {
-                throw new AssertionError(command + " failed:\n" + output);
-            }
-            return output;
+            assertThat(logs().lines().filter(line -> line.contains(" fatal: "))).isEmpty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /**
-     * Below the range from which the system takes ports for outgoing connections. No node uses the base port itself, so a socket
-     * on it reserves the block against clusters that start at the same time, in this JVM or another.
-     */
-    public static int freeBasePort() {
-        for (int base = 12_000; base < 20_000; base += 200) {
-            if (reserve(base) && IntStream.rangeClosed(base + 1, base + 29).allMatch(Broker::isFree)) {
-                return base;
-            }
-        }
-        throw new AssertionError("no free block of ports from 12000 to 19999");
-    }
-
-    private static boolean reserve(int port) {
-        try {
-            return RESERVED.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
-        } catch (IOException inUse) {
-            return false;
+    void assertNoFailure() {
+        if (nodes instanceof BrokerHosts hosts) {
+            hosts.assertNoFailure();
         }
     }
 
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException inUse) {
-            return false;
+    private BrokerHosts hosts() {
+        if (nodes instanceof BrokerHosts hosts) {
+            return hosts;
         }
+        throw new IllegalStateException("this needs nodes in the test's JVM: use Broker.start");
+    }
+
+    private BrokerProcesses processes() {
+        if (nodes instanceof BrokerProcesses processes) {
+            return processes;
+        }
+        throw new IllegalStateException("this needs processes: use Broker.startProcesses");
     }
 }

@@ -47,7 +47,7 @@ class NodeKillTest {
                     group.settle();
                     group.losePulls();
                 }
-                broker.cluster("kill", Integer.toString(victim));
+                broker.kill(victim);
                 verifyMove(groups);
                 awaitMoreSends();
             } finally {
@@ -71,7 +71,7 @@ class NodeKillTest {
                 clients.awaitMembers(group.members.get(0), 2);
                 group.losePulls();
             }
-            broker.cluster("kill", "1");
+            broker.kill(1);
             FailoverGroup.verifyConsumption(groups);
         }
     }

@@ -57,7 +57,7 @@ class TransactionFailoverTest {
                             MessageDecoder.decodeMessageId(sent.get(0).getOffsetMsgId())
                                     .getAddress())
                     .getPort();
-            broker.cluster("kill", broker.values("namesrv").get(0).endsWith(":" + (port - 10)) ? "2" : "1");
+            broker.kill(broker.values("namesrv").get(0).endsWith(":" + (port - 10)) ? 2 : 1);
             for (SendResult result : sent) {
                 producer.getDefaultMQProducerImpl()
                         .endTransaction(half, result, LocalTransactionState.COMMIT_MESSAGE, null);
@@ -102,12 +102,12 @@ class TransactionFailoverTest {
             second.send(message(topic, "plain", "route"));
             await("a check of each transaction", () -> checked.size() == MESSAGES);
 
-            broker.cluster("kill", "1");
+            broker.kill(1);
             checked.clear();
             await("further checks without node 1", () -> checked.size() == MESSAGES);
 
-            broker.cluster("kill", "2", "3");
-            broker.cluster("start");
+            broker.kill(2, 3);
+            broker.restart(1, 2, 3);
             restarted.complete(null);
             List<MessageExt> received =
                     Clients.collect(clients.pushConsumer(name("billing"), topic, "COMMIT_MESSAGE || ROLLBACK_MESSAGE"));

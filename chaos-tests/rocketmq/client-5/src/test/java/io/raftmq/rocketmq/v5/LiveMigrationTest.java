@@ -27,6 +27,7 @@ import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and pass its name server as {@code -Drocketmq.migrate-from=127.0.0.1:19876}.
  */
 @EnabledIfSystemProperty(named = "rocketmq.migrate-from", matches = "127\\.0\\.0\\.1:\\d+")
+@Tag("realtime")
 class LiveMigrationTest {
     private static final String SOURCE = System.getProperty("rocketmq.migrate-from");
     private static final Path DEPLOY = Path.of(System.getProperty("raftmq.deploy"));

@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Old clients with their default settings, each in its own JVM. The build copies their jars to target/old-clients. */
+@Tag("realtime")
 class OldClientsTest {
     private static final Path JARS = Path.of("target", "old-clients");
 

@@ -40,7 +40,7 @@ class ReusedOffsetsTest {
                     () -> broker.raftmq("site", "status", "--json")
                             .matches("(?s).*\"topic\": ?\"orders\"[^}]*\"complete\".*"));
             List<String> nameServers = broker.values("namesrv");
-            broker.cluster("stop", "2");
+            broker.stop(2);
             produce(broker, TOPIC, "lost-0", "lost-1");
             broker.raftmq("topic", "create", FORGOTTEN, "--partitions", "1");
             produce(broker, FORGOTTEN, "forgotten");
@@ -81,9 +81,9 @@ class ReusedOffsetsTest {
             clustering.suspend();
             broadcasting.suspend();
             lite.pause(queues);
-            broker.cluster("kill", "1");
+            broker.kill(1);
             broker.recover(2, "--lost-nodes", "1", "--confirm");
-            broker.cluster("restart", "2");
+            broker.restart(2);
             produce(broker, TOPIC, "new-0", "new-1", "new-2");
 
             MessageExt lost = List.copyOf(billed).stream()

@@ -14,16 +14,24 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.StandardConstants;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Go's gRPC client sends its whole address list as the TLS server name. */
+@Tag("realtime")
 class ServerNameTest {
     private static final int HANDSHAKE_RECORD = 22;
 
     @Test
     void aNodeContinuesTheHandshakeForANameThatIsNoHostName() throws Exception {
         assumeTrue(Broker.isRaftMq(), "it needs the nodes' gRPC addresses");
-        List<String> nodes = Broker.shared().values("grpc");
+        // A process, because the node's main method configures this for its JVM.
+        try (Broker broker = Broker.startProcesses("server-name", 1)) {
+            assertHandshakeContinues(List.of(broker.values("grpc").get(0), "127.0.0.1:1"));
+        }
+    }
+
+    private static void assertHandshakeContinues(List<String> nodes) throws Exception {
         SSLEngine engine = SSLContext.getDefault().createSSLEngine();
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
