@@ -15,6 +15,7 @@
   </licenses>
 
   <modules>
+    <module>chaos-tests/simulation</module>
     <module>raft-store</module>
     <module>client</module>
     <module>client/shaded</module>
@@ -64,6 +65,7 @@
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.9.1</asm.version>
     <japicmp.version>0.27.0</japicmp.version>
 
     <errorprone.version>2.42.0</errorprone.version>
@@ -94,6 +96,15 @@
 
     <!-- The JUnit tags that Surefire runs. The default is the first tier; see CONTRIBUTING.md. -->
     <test.tags>!cluster</test.tags>
+    <!-- The tags that neither Surefire nor Failsafe runs. -->
+    <test.excluded>release</test.excluded>
+    <!-- Separates the reports and files of CI jobs that test one module at the same time. -->
+    <test.job />
+    <!-- The flags for virtual time; see docs/simulation.md. Identity hash codes and pool sizes must not depend on the host. -->
+    <simulation.jar>${maven.multiModuleProjectDirectory}/chaos-tests/simulation/target/agent.jar</simulation.jar>
+    <simulation.flags>"-Xbootclasspath/a:${simulation.jar}" "-javaagent:${simulation.jar}" -XX:+UnlockExperimentalVMOptions -XX:hashCode=3 -XX:ActiveProcessorCount=2</simulation.flags>
+    <!-- Set by the profile "virtual". -->
+    <test.agent />
     <!-- The first tier's tests use one core each and no fixed port, so two JVMs run them. -->
     <test.forks>2</test.forks>
     <test.surefire.skip>${skipTests}</test.surefire.skip>
@@ -170,6 +181,11 @@
       <dependency>
         <groupId>io.raftmq</groupId>
         <artifactId>chaos-tests</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftmq</groupId>
+        <artifactId>simulation</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -355,12 +371,15 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>@{jacoco.args} ${test.jvm.jit} ${test.jvm.flags} -Dtest.fork=${surefire.forkNumber}</argLine>
+            <argLine>@{jacoco.args} ${test.jvm.jit} ${test.jvm.flags} ${test.agent} -Dtest.fork=${surefire.forkNumber}</argLine>
             <environmentVariables>
               <TEST_RAFTMQ_FIXED_DISK>true</TEST_RAFTMQ_FIXED_DISK>
             </environmentVariables>
             <forkCount>${test.forks}</forkCount>
             <groups>${test.tags}</groups>
+            <excludedGroups>${test.excluded}</excludedGroups>
+            <reportsDirectory>${project.build.directory}/surefire-reports/${test.job}</reportsDirectory>
+            <tempDir>surefire${test.job}</tempDir>
             <skipTests>${test.surefire.skip}</skipTests>
             <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
@@ -375,6 +394,10 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${test.jvm.jit} ${test.jvm.flags}</argLine>
+            <excludedGroups>${test.excluded}</excludedGroups>
+            <reportsDirectory>${project.build.directory}/failsafe-reports/${test.job}</reportsDirectory>
+            <summaryFile>${project.build.directory}/failsafe-reports/${test.job}/failsafe-summary.xml</summaryFile>
+            <tempDir>surefire${test.job}</tempDir>
             <environmentVariables>
               <TEST_RAFTMQ_FIXED_DISK>true</TEST_RAFTMQ_FIXED_DISK>
             </environmentVariables>
@@ -586,19 +609,36 @@
       </build>
     </profile>
     <profile>
-      <!-- The second tier. chaos-tests adds its integration tests to it. -->
+      <!-- The part of the second tier that runs on virtual time. With -Dtest.agent= the same tests run on real time. -->
+      <id>virtual</id>
+      <modules>
+        <module>chaos-tests/rocketmq/client-5</module>
+        <module>chaos-tests/rocketmq/client-4</module>
+        <module>chaos-tests/rocketmq/grpc</module>
+      </modules>
+      <properties>
+        <test.tags>cluster &amp; !realtime</test.tags>
+        <test.agent>${simulation.flags}</test.agent>
+        <test.forks>1</test.forks>
+        <!-- CI gives these tests only the CPU time that the others leave. -->
+        <test.jvm.seconds>4500</test.jvm.seconds>
+        <skipITs>true</skipITs>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The part of the second tier that needs real time. chaos-tests adds its integration tests to it. -->
       <id>cluster</id>
       <modules>
         <module>chaos-tests/apps</module>
         <module>chaos-tests/rocketmq</module>
       </modules>
       <properties>
-        <test.tags>cluster</test.tags>
+        <test.tags>cluster &amp; realtime</test.tags>
         <test.forks>1</test.forks>
       </properties>
     </profile>
     <profile>
-      <!-- Only the part of the second tier that runs RocketMQ's own clients. -->
+      <!-- The second tier's tests with RocketMQ's own clients, all on real time. -->
       <id>rocketmq</id>
       <modules>
         <module>chaos-tests/rocketmq</module>
@@ -631,6 +671,7 @@
       </modules>
       <properties>
         <test.tags />
+        <test.excluded />
         <test.forks>1</test.forks>
         <test.jvm.jit />
         <test.jvm.seconds>172800</test.jvm.seconds>
@@ -671,6 +712,18 @@
       <properties>
         <test.forks>1</test.forks>
         <test.tags />
+        <test.excluded />
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded />
       </properties>
     </profile>
     <profile>

@@ -59,6 +59,11 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>io.raftmq</groupId>
+      <artifactId>simulation</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -110,6 +115,18 @@
 
   <!-- The tests tagged "faults" belong to the third tier. -->
   <profiles>
+    <profile>
+      <id>virtual</id>
+      <properties>
+        <test.tags>!faults &amp; !realtime</test.tags>
+      </properties>
+    </profile>
+    <profile>
+      <id>cluster</id>
+      <properties>
+        <test.tags>!faults &amp; realtime</test.tags>
+      </properties>
+    </profile>
     <profile>
       <id>chaos</id>
       <properties>

@@ -9,6 +9,8 @@ final class OnlyMain implements ImportOption {
 
     @Override
     public boolean includes(Location location) {
-        return noTests.includes(location) && !location.contains("-tests.jar");
+        return noTests.includes(location)
+                && !location.contains("-tests.jar")
+                && !location.contains("/io/raftmq/simulation/");
     }
 }

@@ -1,0 +1,141 @@
+package io.raftmq.simulation.scheduler;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles real waits of the thread that has the turn.
+ *
+ * <p>Most of the JDK's monitors stay real, and so do the locks of class initialization. If a thread that waits for its turn holds one
+ * that the running thread needs, the watchdog evicts the latter: it passes the turn on for it. The run is then still valid, but may not
+ * replay exactly. Any other endless wait ends the JVM.
+ */
+public final class Watchdog implements Runnable {
+    private static final long TICK_MILLIS = 50;
+    private static final long INITIALIZATION_TICKS = 2_000 / TICK_MILLIS;
+    private static final long STUCK_TICKS = 120_000 / TICK_MILLIS;
+    private static final long STUCK_CPU_NANOS = 120_000_000_000L;
+
+    /** A simulated thread may hold the monitor of System.err. */
+    private static final PrintStream ERR =
+            new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
+
+    /** Evicted while they waited for a monitor. */
+    private static final List<Task> BLOCKED = new ArrayList<>();
+
+    private long lastNow;
+    private @Nullable Task lastTask;
+    private long lastCpu;
+    private long idleTicks;
+    private long busyNanos;
+
+    private Watchdog() {}
+
+    public static void start() {
+        Watchdog watchdog = new Watchdog();
+        // Loading these classes later would change the identity hash codes that simulated threads get.
+        ManagementFactory.getThreadMXBean().getThreadInfo(Thread.currentThread().getId(), 1);
+        Thread thread = new Thread(watchdog, "simulation-watchdog");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Whether an evicted thread has got its monitor and is on its way back. The clock waits for it. */
+    static boolean evictedThreadRuns() {
+        for (int i = BLOCKED.size() - 1; i >= 0; i--) {
+            if (!BLOCKED.get(i).evicted) {
+                BLOCKED.remove(i);
+                return true;
+            }
+            if (!waitsForSimulatedThread(BLOCKED.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void run() {
+        while (idleTicks < STUCK_TICKS && busyNanos < STUCK_CPU_NANOS) {
+            Jdk.park(false, TICK_MILLIS * 1_000_000);
+            long now = Scheduler.now();
+            Task task = Scheduler.running();
+            measure(now, task);
+            if (task == null || idleTicks == 0) {
+                continue;
+            }
+            if (waitsForSimulatedThread(task) && Scheduler.now() == now) {
+                BLOCKED.add(task);
+                evict(task);
+            } else if (idleTicks == INITIALIZATION_TICKS && waitsForInitialization(task) && Scheduler.now() == now) {
+                evict(task);
+            }
+        }
+        reportAndHalt();
+    }
+
+    /** A thread that computes is judged by its CPU time, since a busy host may give it little. */
+    private void measure(long now, @Nullable Task task) {
+        long cpu = task == null ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(task.thread.getId());
+        boolean stalled = now == lastNow && task == lastTask && now != Scheduler.ORIGIN;
+        idleTicks = stalled && cpu == lastCpu ? idleTicks + 1 : 0;
+        busyNanos = stalled ? busyNanos + cpu - lastCpu : 0;
+        lastNow = now;
+        lastTask = task;
+        lastCpu = cpu;
+    }
+
+    private static boolean waitsForSimulatedThread(Task task) {
+        if (task.thread.getState() != Thread.State.BLOCKED) {
+            return false;
+        }
+        long owner = info(task).getLockOwnerId();
+        for (Task other : Scheduler.tasks()) {
+            if (other.thread.getId() == owner) {
+                return other.thread.getState() != Thread.State.RUNNABLE;
+            }
+        }
+        return false;
+    }
+
+    private static boolean waitsForInitialization(Task task) {
+        return !info(task).isInNative()
+                && Scheduler.tasks().stream()
+                        .filter(other -> other != task)
+                        .flatMap(other -> Arrays.stream(other.thread.getStackTrace()))
+                        .anyMatch(frame -> frame.getMethodName().equals("<clinit>"));
+    }
+
+    private static ThreadInfo info(Task task) {
+        return ManagementFactory.getThreadMXBean().getThreadInfo(task.thread.getId());
+    }
+
+    private static void evict(Task task) {
+        ERR.println("Simulation: this run may not replay exactly, because a thread waits for a real lock.");
+        print(task, 6);
+        task.evicted = true;
+        Scheduler.passTurnFrom(task);
+    }
+
+    private static void reportAndHalt() {
+        ERR.println("The simulation is stuck in a deadlock, an endless loop or a real wait; see docs/simulation.md.");
+        Task running = Scheduler.running();
+        for (Task task : running == null ? Scheduler.tasks() : List.of(running)) {
+            print(task, 40);
+        }
+        Runtime.getRuntime().halt(3);
+    }
+
+    private static void print(Task task, int frames) {
+        ERR.println(task.thread.getName() + " on " + task.machine.name);
+        Arrays.stream(task.thread.getStackTrace()).limit(frames).forEach(frame -> ERR.println("    at " + frame));
+    }
+}
