@@ -1,13 +1,16 @@
 package io.raftmq.chaos.release;
 
 import io.raftmq.broker.cluster.identity.IdentitySamples;
+import io.raftmq.broker.partition.ClassicNoteSamples;
 import io.raftmq.broker.partition.Level3StateSamples;
 import io.raftmq.broker.partition.Level4StateSamples;
 import io.raftmq.broker.partition.PartitionStateSamples;
+import io.raftmq.broker.partition.TakeoverStateSamples;
 import io.raftmq.broker.partition.format.RecordSamples;
 import io.raftmq.client.wire.BatchSamples;
 import io.raftmq.client.wire.ClientFrameSamples;
 import io.raftmq.meta.state.Level3MetadataSamples;
+import io.raftmq.meta.state.Level4MetadataSamples;
 import io.raftmq.meta.state.MetadataSamples;
 import io.raftmq.store.commitlog.LogFileSamples;
 import io.raftmq.store.raft.MembershipSamples;
@@ -43,7 +46,12 @@ enum Format {
     PARTITION_STATE_LEVEL_3(
             false, scratch -> Level3StateSamples.write(), (stored, scratch) -> Level3StateSamples.verify(stored)),
     PARTITION_STATE_LEVEL_4(
-            false, scratch -> Level4StateSamples.write(), (stored, scratch) -> Level4StateSamples.verify(stored));
+            false, scratch -> Level4StateSamples.write(), (stored, scratch) -> Level4StateSamples.verify(stored)),
+    METADATA_LEVEL_4(
+            true, scratch -> Level4MetadataSamples.write(), (stored, scratch) -> Level4MetadataSamples.verify(stored)),
+    CLASSIC_NOTES(true, scratch -> ClassicNoteSamples.write(), (stored, scratch) -> ClassicNoteSamples.verify(stored)),
+    PARTITION_STATE_TAKEOVER(
+            false, scratch -> TakeoverStateSamples.write(), (stored, scratch) -> TakeoverStateSamples.verify(stored));
 
     interface Writer {
         Map<String, byte[]> write(Path scratch) throws Exception;

@@ -3,12 +3,16 @@ package io.raftmq.chaos.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.GatewayContent;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.wire.scram.ClusterKey;
+import io.raftmq.meta.model.Topic;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -55,6 +59,7 @@ final class PinFixtures {
         Files.write(release.names(), OfferedNames.of(scratch.resolve("names")));
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(release.backup()))) {
             Archive.add(scratch.resolve("backup"), zip);
+            Archive.add(scratch.resolve("incomplete"), zip);
         }
     }
 
@@ -62,26 +67,46 @@ final class PinFixtures {
         return new TreeMap<>(format.writer.write(Files.createDirectory(scratch.resolve(format.name()))));
     }
 
-    /** Nodes 1 and 2 are archived after a clean shutdown. Node 3 is archived while it runs, as a crash would leave it. */
+    /** Node 3 is archived while it runs, as a crash would leave it. The others are archived after a clean shutdown. */
     private Path cluster(Map<String, String> handles) throws Exception {
         Path archive = scratch.resolve("cluster.zip");
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
-            try (ReleaseNodes nodes = new ReleaseNodes(scratch, Map.of("retention.check", "200ms"))) {
+            try (ReleaseNodes nodes =
+                    new ReleaseNodes(scratch, ReleaseNodes.WITH_STANDBY, Map.of("retention.check", "200ms"))) {
                 nodes.start();
                 try (RaftMqClient client = nodes.connect(ClusterKey.USER, ReleaseNodes.CLUSTER_KEY)) {
                     ClusterContent.write(client);
+                    Level4Content.write(client, nodes);
                     handles.putAll(GatewayContent.write(nodes.node(1), client.admin()));
+                    backUpWithoutTheTier(nodes);
+                    nodes.run("backup", "create", scratch.resolve("backup").toString());
+                    Level4Content.awaitStandby(client.admin());
                 }
-                nodes.run("backup", "create", scratch.resolve("backup").toString());
                 // The others stop first. Otherwise node 3 could acknowledge entries that its copy lacks.
+                nodes.stop(ReleaseNodes.STANDBY);
                 nodes.stop(1);
                 nodes.stop(2);
                 Archive.add(scratch.resolve("n3"), zip);
                 assertThat(nodes.faults()).isEmpty();
             }
-            Archive.add(scratch.resolve("n1"), zip);
-            Archive.add(scratch.resolve("n2"), zip);
+            for (String directory : List.of("n1", "n2", "n4", "tier")) {
+                Archive.add(scratch.resolve(directory), zip);
+            }
         }
         return archive;
+    }
+
+    /** A backup that has a gap and no archived chunk is of format 2. */
+    private void backUpWithoutTheTier(ReleaseNodes nodes) throws IOException {
+        Topic topic = nodes.node(1)
+                .view()
+                .meta()
+                .image()
+                .topic(Level4Content.TIERED.topic())
+                .orElseThrow();
+        Path objects = scratch.resolve("tier").resolve(TierStore.prefix(topic.group(0)));
+        Path hidden = Files.move(objects, scratch.resolve("hidden"));
+        nodes.run(1, "backup", "create", scratch.resolve("incomplete").toString(), "--timeout", "10s");
+        Files.move(hidden, objects);
     }
 }

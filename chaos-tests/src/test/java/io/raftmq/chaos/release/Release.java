@@ -44,7 +44,21 @@ record Release(String name) {
         return ROOT.resolve(name);
     }
 
-    /** The archive of a three-node cluster's data directories. */
+    /** Whether its cluster has a standby and {@link Level4Content}. */
+    boolean hasLevel4() {
+        return Files.exists(directory().resolve(Format.METADATA_LEVEL_4.fileName()));
+    }
+
+    static List<Release> withLevel4() throws IOException {
+        return released().stream().filter(Release::hasLevel4).toList();
+    }
+
+    /** The ids of its cluster's nodes. */
+    List<Integer> nodes() {
+        return hasLevel4() ? ReleaseNodes.WITH_STANDBY : ReleaseNodes.IDS;
+    }
+
+    /** The archive of a cluster's data directories, and of its tier's store. */
     Path cluster() {
         return directory().resolve("cluster.zip");
     }
@@ -61,7 +75,7 @@ record Release(String name) {
                 .toList();
     }
 
-    /** The archive of a backup of that cluster, in the directory {@code backup}. */
+    /** The archive of a backup of that cluster, in the directory {@code backup}. From 0.3.0 on, {@code incomplete} holds another. */
     Path backup() {
         return directory().resolve("backup.zip");
     }

@@ -6,7 +6,6 @@ import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
 import io.raftmq.chaos.cluster.Deadline;
-import io.raftmq.chaos.cluster.FreePorts;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.cli.RaftMqCli;
@@ -14,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -32,12 +32,14 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 
 /**
- * Three nodes in this process, on the directories {@code n1} to {@code n3}. A Raft address is part of the stored
+ * Nodes in this process, on the directories {@code n1}, {@code n2} and so on. A Raft address is part of the stored
  * configurations and cannot change, so each node has a loopback address of its own that other programs are unlikely to use.
- * Client ports are chosen at each start.
+ * The client port is fixed too, because a standby that starts alone cannot register a new one.
  */
 final class ReleaseNodes implements AutoCloseable {
     static final List<Integer> IDS = List.of(1, 2, 3);
+    static final int STANDBY = 4;
+    static final List<Integer> WITH_STANDBY = List.of(1, 2, 3, STANDBY);
     static final Duration PATIENCE = Duration.ofMinutes(2);
 
     static final String CLUSTER_KEY = "the-cluster-key-of-these-test-nodes";
@@ -45,27 +47,34 @@ final class ReleaseNodes implements AutoCloseable {
     /** Below the ports that the kernel and the other tests hand out. */
     private static final int RAFT_PORT = 9_457;
 
+    private static final int CLIENT_PORT = 9_456;
+
     private final Map<Integer, BrokerNode> nodes = new TreeMap<>();
     private final List<String> faults = new CopyOnWriteArrayList<>();
-    private final int clientPort = FreePorts.base();
     private final Path keyFile;
 
-    ReleaseNodes(Path directory, Map<String, String> more) throws ConfigException, IOException {
+    ReleaseNodes(Path directory, List<Integer> ids, Map<String, String> more) throws ConfigException, IOException {
         keyFile = Files.writeString(directory.resolve("key"), CLUSTER_KEY);
         Files.setPosixFilePermissions(keyFile, PosixFilePermissions.fromString("rw-------"));
-        String initial = IDS.stream()
-                .map(id -> id + "@" + host(id) + ":" + RAFT_PORT + ":" + clientPort)
+        String initial = ids.stream()
+                .map(id -> id + "@" + host(id) + ":" + RAFT_PORT + ":" + CLIENT_PORT)
                 .collect(Collectors.joining(","));
-        for (int id : IDS) {
+        for (int id : ids) {
             Map<String, String> settings = new HashMap<>(more);
             settings.put("node.id", Integer.toString(id));
             settings.put("data.dir", directory.resolve("n" + id).toString());
             settings.put("listen.host", host(id));
             settings.put("raft.port", Integer.toString(RAFT_PORT));
-            settings.put("client.port", Integer.toString(clientPort));
+            settings.put("client.port", Integer.toString(CLIENT_PORT));
             List.of("http.port", "grpc.port", "rocketmq.namesrv.port", "rocketmq.broker.port")
                     .forEach(port -> settings.put(port, "0"));
             settings.put("cluster.initial", initial);
+            settings.put(
+                    "tier.store",
+                    Files.createDirectories(directory.resolve("tier")).toString());
+            if (ids.contains(STANDBY)) {
+                settings.put("node.site", id == STANDBY ? "b" : "a");
+            }
             // Connections to any loopback address come from this one.
             settings.put("cluster.join-from", "127.0.0.1");
             settings.put("access", "require");
@@ -89,11 +98,24 @@ final class ReleaseNodes implements AutoCloseable {
 
     /** Returns when all nodes are ready. */
     void start() throws InterruptedException, ExecutionException {
+        launch();
+        awaitReady();
+    }
+
+    /** Starts only the standby, and makes it the cluster. */
+    void promoteStandby() throws InterruptedException, ExecutionException {
+        IDS.forEach(this::stop);
+        launch();
+        run("site", "promote", "b", "--confirm", "--allow-empty");
+        awaitReady();
+    }
+
+    private void launch() throws InterruptedException, ExecutionException {
         // Another build on this machine may be running the same test.
         Deadline.await(
                 PATIENCE,
-                () -> IDS.stream().allMatch(ReleaseNodes::raftAddressIsFree),
-                () -> "port " + RAFT_PORT + " to be free on " + host(1) + " to " + host(3));
+                () -> WITH_STANDBY.stream().allMatch(ReleaseNodes::raftAddressIsFree),
+                () -> "port " + RAFT_PORT + " to be free on " + host(1) + " to " + host(STANDBY));
         ExecutorService starters = Executors.newCachedThreadPool();
         try {
             List<Future<?>> started = new ArrayList<>();
@@ -109,17 +131,27 @@ final class ReleaseNodes implements AutoCloseable {
         } finally {
             starters.shutdownNow();
         }
+    }
+
+    private void awaitReady() {
         nodes.forEach((id, node) -> Deadline.await(
                 PATIENCE,
                 () -> node.view().notReadyBecause().isEmpty(),
                 () -> "node " + id + " to be ready: " + node.view().notReadyBecause()));
     }
 
+    private String bootstrap() {
+        return nodes.keySet().stream().map(id -> host(id) + ":" + CLIENT_PORT).collect(Collectors.joining(","));
+    }
+
     RaftMqClient connect(String user, String password) {
-        String bootstrap = IDS.stream().map(id -> host(id) + ":" + clientPort).collect(Collectors.joining(","));
-        return RaftMqClient.connect(ClientOptions.builder(bootstrap)
+        return RaftMqClient.connect(ClientOptions.builder(bootstrap())
                 .credentials(user, password.toCharArray())
                 .build());
+    }
+
+    List<BrokerNode> running() {
+        return List.copyOf(nodes.values());
     }
 
     BrokerNode node(int id) {
@@ -128,12 +160,18 @@ final class ReleaseNodes implements AutoCloseable {
 
     /** Runs a command with the cluster key. It must succeed. */
     void run(String... arguments) {
+        run(0, arguments);
+    }
+
+    /** Returns the output of a command that must exit with this status. */
+    String run(int status, String... arguments) {
         List<String> line = new ArrayList<>(List.of(arguments));
-        line.addAll(List.of("-b", host(1) + ":" + clientPort, "--key-file", keyFile.toString()));
+        line.addAll(List.of("-b", bootstrap(), "--key-file", keyFile.toString()));
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         assertThat(RaftMqCli.run(output, output, line.toArray(String[]::new)))
                 .as("%s", output)
-                .isZero();
+                .isEqualTo(status);
+        return output.toString(StandardCharsets.UTF_8);
     }
 
     void stop(int id) {

@@ -4,6 +4,7 @@ import static io.raftmq.chaos.release.ClusterContent.MESSAGES;
 import static io.raftmq.chaos.release.ClusterContent.SHARED_GROUP;
 import static io.raftmq.chaos.release.ClusterContent.TRIMMED;
 import static io.raftmq.chaos.release.ClusterContent.WORK;
+import static io.raftmq.chaos.release.Level4Content.TIERED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -29,12 +30,15 @@ import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.User;
 import io.raftmq.meta.record.FeatureLevel;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +57,7 @@ final class ReleasedClusterTest {
         Archive.extract(release.cluster(), directory);
         // A rebuild from the other replicas would hide one that cannot be read.
         Map<String, String> settings = Map.of("partition.rebuild-after", "1h");
-        try (ReleaseNodes nodes = new ReleaseNodes(directory, settings)) {
+        try (ReleaseNodes nodes = new ReleaseNodes(directory, release.nodes(), settings)) {
             nodes.start();
             try (RaftMqClient client = nodes.connect(ClusterContent.ADMINISTRATOR.name(), ClusterContent.PASSWORD)) {
                 findMetadata(client.admin(), release);
@@ -64,6 +68,11 @@ final class ReleasedClusterTest {
                     findGroup(client);
                     lead(client.admin(), TRIMMED, node);
                     findTrimmed(client);
+                    if (release.hasLevel4()) {
+                        lead(client.admin(), TIERED, node);
+                        findTiered(client);
+                        assertThat(Level4Content.tails(nodes.node(node))).isEqualTo(Level4Content.TAILS);
+                    }
                 }
                 carryOnSending(client);
                 carryOnConsuming(client);
@@ -72,6 +81,16 @@ final class ReleasedClusterTest {
                         gateways.useHandles(release.handles());
                         gateways.resumeGroups();
                     }
+                }
+                if (release.hasLevel4()) {
+                    Level4Content.consumeTail(client);
+                    Level4Content.archive(client, nodes, "new chunk");
+                    assertThat(read(client, TIERED))
+                            .extracting(MessageView::bodyAsString)
+                            .containsSequence(Level4Content.TIERED_BODIES)
+                            .endsWith("new chunk");
+                    Level4Content.awaitStandby(client.admin());
+                    useIncompleteBackup(release, nodes, client);
                 }
             }
             assertThat(nodes.faults()).isEmpty();
@@ -82,7 +101,7 @@ final class ReleasedClusterTest {
     @MethodSource("io.raftmq.chaos.release.Release#withBackup")
     void theBackupOfTheReleaseRestoresEverything(Release release) throws Exception {
         Archive.extract(release.backup(), directory);
-        try (ReleaseNodes nodes = new ReleaseNodes(directory, Map.of())) {
+        try (ReleaseNodes nodes = new ReleaseNodes(directory, ReleaseNodes.IDS, Map.of())) {
             nodes.start();
             Deadline.await(
                     ReleaseNodes.PATIENCE,
@@ -100,9 +119,63 @@ final class ReleasedClusterTest {
                 carryOnSending(client);
                 carryOnConsuming(client);
                 gateways.resumeGroups();
+                if (release.hasLevel4()) {
+                    assertThat(formatOf(directory.resolve("backup"))).isEqualTo(3);
+                    findTiered(client);
+                    Level4Content.consumeTail(client);
+                }
             }
             assertThat(nodes.faults()).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.raftmq.chaos.release.Release#withLevel4")
+    void theStandbyOfTheReleaseCanBePromoted(Release release) throws Exception {
+        Archive.extract(release.cluster(), directory);
+        try (ReleaseNodes nodes = new ReleaseNodes(directory, release.nodes(), Map.of())) {
+            nodes.promoteStandby();
+            try (RaftMqClient client = nodes.connect(ClusterContent.ADMINISTRATOR.name(), ClusterContent.PASSWORD)) {
+                findMetadata(client.admin(), release);
+                findMessages(client);
+                findGroup(client);
+                findTrimmed(client);
+                findTiered(client);
+                Level4Content.consumeTail(client);
+                assertThat(client.admin()
+                                .groupProgress("classic", "classic")
+                                .get(0)
+                                .offset())
+                        .as("the classic group, which had committed 1 and whose retry of 0 is lost")
+                        .isZero();
+            }
+            assertThat(nodes.faults()).isEmpty();
+        }
+    }
+
+    /** It lacks the tiered topic, and has the others. */
+    private void useIncompleteBackup(Release release, ReleaseNodes nodes, RaftMqClient client) throws IOException {
+        Archive.extract(release.backup(), directory);
+        Path backup = directory.resolve("incomplete");
+        assertThat(formatOf(backup)).isEqualTo(2);
+        assertThat(nodes.run(1, "restore", backup.toString(), "--topic", TIERED.topic(), "--as", "copy", "--yes"))
+                .contains("partition 0 of topic tiered is missing");
+        nodes.run("restore", backup.toString(), "--topic", MESSAGES.topic(), "--as", "copy", "--yes");
+        assertThat(read(client, new TopicPartition("copy", 0)))
+                .extracting(MessageView::bodyAsString)
+                .isEqualTo(ClusterContent.BODIES);
+    }
+
+    /** A manifest's version follows its magic number. */
+    private static int formatOf(Path backup) throws IOException {
+        try (Stream<Path> manifests = Files.list(backup.resolve("backups"))) {
+            return ByteBuffer.wrap(Files.readAllBytes(manifests.findFirst().orElseThrow()))
+                    .getInt(Long.BYTES);
+        }
+    }
+
+    private static void findTiered(RaftMqClient client) {
+        assertThat(read(client, TIERED)).extracting(MessageView::bodyAsString).isEqualTo(Level4Content.TIERED_BODIES);
     }
 
     private static void findMetadata(Admin admin, Release release) throws IOException {
@@ -111,6 +184,9 @@ final class ReleasedClusterTest {
         if (!release.handles().isEmpty()) {
             topics.addAll(GatewayContent.TOPICS);
             users.add(GatewayContent.USER);
+        }
+        if (release.hasLevel4()) {
+            topics.addAll(List.of(TIERED.topic(), Level4Content.FIFO.topic()));
         }
         assertThat(admin.listTopics()).containsExactlyInAnyOrderElementsOf(topics);
         assertThat(admin.describeTopic(TRIMMED.topic()).orElseThrow().settings().retentionBytes())

@@ -25,7 +25,7 @@ final class ReleasedDumpTest {
     @MethodSource("io.raftmq.chaos.release.Release#released")
     void everyDirectoryCanBeDumped(Release release) throws IOException {
         Archive.extract(release.cluster(), directory);
-        for (int node : ReleaseNodes.IDS) {
+        for (int node : release.nodes()) {
             List<JsonNode> lines = dump(node, 0);
             assertThat(values(lines, "messages", "message", "body")).isEqualTo(ClusterContent.BODIES);
             assertThat(values(lines, "messages", "timer", "deliverAt"))

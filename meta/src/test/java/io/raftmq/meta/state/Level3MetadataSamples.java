@@ -37,7 +37,7 @@ public final class Level3MetadataSamples {
             "override_changed {node: 1 key: 'log.level'}",
             "moves_queued {added {uid: 7 partition: 1 from: 2 to: 1 max_concurrent: 4} added {uid: 100 from: 1}}",
             "moves_queued {removed {uid: 100}}");
-    private static final List<String> HISTORY =
+    static final List<String> HISTORY =
             Stream.concat(MetadataSamples.HISTORY.stream(), ADDED.stream()).toList();
 
     private Level3MetadataSamples() {}

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 /** Samples for the release fixtures: a metadata log, one record an entry, and the state that replaying it leaves. */
 public final class MetadataSamples {
     static final String REPLICA_1 = "{node: 1 peer {host: '10.0.0.1' port: 9712}}";
-    private static final String REPLICA_2 = "{node: 2 peer {host: '10.0.0.2' port: 9712 incarnation: 1}}";
+    static final String REPLICA_2 = "{node: 2 peer {host: '10.0.0.2' port: 9712 incarnation: 1}}";
     private static final String DIRECTORY_1 = "{id_high: 1 id_low: 11 peer {host: '10.0.0.1' port: 9712}}";
     static final String DIRECTORY_2 = "{id_high: 2 id_low: 22 peer {host: '10.0.0.2' port: 9712 incarnation: 1}}";
     static final String CONFIG =

@@ -1,0 +1,55 @@
+package io.raftmq.broker.partition;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.partition.model.group.ClassicMarks;
+import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.SendBacks;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Samples for the release fixtures: the note of a classic group's commit, which holds its lock and its {@link ClassicMarks}. */
+public final class ClassicNoteSamples {
+    private static final SendBacks.Entry RETRY =
+            new SendBacks.Entry(26, new SendBacks.Target(-5, 1L << 40, 0, true), 300);
+    private static final SendBacks.Entry DEAD_LETTER =
+            new SendBacks.Entry(27, new SendBacks.Target(-5, 11, 2, false), 31);
+
+    private static final ClassicMarks ALL_MARKS = ClassicMarks.NONE
+            .withMovedFrom(90)
+            .withSplit(true)
+            .withLocks(Map.of(-17L, "10.0.0.1@one", 18L, "10.0.0.2@two;???"))
+            .withBroadcaster("10.0.0.3@three")
+            .withVerified(Set.of(-2, 255))
+            .withSendBacks(SendBacks.NONE.with(RETRY).with(DEAD_LETTER));
+
+    private static final Map<String, ClassicQueue> SAMPLES = Map.of(
+            "plain", new ClassicQueue(40, 1, false, "", ClassicMarks.NONE),
+            "reset", new ClassicQueue(40, 1, true, "10.0.0.1@one", ClassicMarks.NONE),
+            "marks", new ClassicQueue(40, 1, false, "10.0.0.1@one", ALL_MARKS));
+
+    private ClassicNoteSamples() {}
+
+    public static Map<String, byte[]> write() {
+        Map<String, byte[]> notes = new TreeMap<>();
+        SAMPLES.forEach(
+                (name, queue) -> notes.put(name, queue.stored().metadata().getBytes(UTF_8)));
+        return notes;
+    }
+
+    public static void verify(Map<String, byte[]> stored) {
+        stored.forEach((name, note) -> {
+            ClassicQueue queue = ClassicQueue.of(new CommittedOffset(40, 1, 1, new String(note, UTF_8)));
+            assertThat(queue).as(name).isEqualTo(SAMPLES.get(name));
+            if (name.equals("marks")) {
+                // These are parsed only when they are used.
+                assertThat(queue.marks().sendBacks().firstOffset(RETRY::equals)).hasValue(RETRY.offset());
+                assertThat(queue.marks().sendBacks().firstOffset(DEAD_LETTER::equals))
+                        .hasValue(DEAD_LETTER.offset());
+            }
+        });
+    }
+}
