@@ -22,12 +22,16 @@ final class FeatureLevelReference {
                 """);
         for (int level = FeatureLevel.FIRST; level <= FeatureLevel.SUPPORTED; level++) {
             page.append("\n## Level " + level + "\n\n");
+            int start = page.length();
             for (String feature : features) {
                 if (Constants.number("FeatureLevel." + feature) == level) {
                     String text = Constants.javadoc(source, "public static final int " + feature)
                             .replaceFirst("^From here on ", "");
                     page.append("- " + Character.toUpperCase(text.charAt(0)) + text.substring(1) + "\n");
                 }
+            }
+            if (page.length() == start) {
+                page.append("Nothing needs this level yet.\n");
             }
         }
         return page.toString();

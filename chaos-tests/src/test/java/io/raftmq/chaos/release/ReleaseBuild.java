@@ -7,10 +7,14 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The last release, built from the Git history. The tests with RocketMQ's gRPC clients compile this file too. */
+/** The last release, or the one that {@code -Drelease.from} names, built from the Git history. The tests with RocketMQ's gRPC clients compile this file too. */
 public final class ReleaseBuild {
-    public static final String VERSION = "0.2.0";
-    public static final int FEATURE_LEVEL = 3;
+    public static final String VERSION = System.getProperty("release.from", "0.3.0");
+    public static final int FEATURE_LEVEL = switch (VERSION) {
+        case "0.2.0" -> 3;
+        case "0.3.0" -> 4;
+        default -> throw new IllegalArgumentException("-Drelease.from must be 0.2.0 or 0.3.0, not " + VERSION);
+    };
 
     /** The root of today's checkout. */
     public static final Path CURRENT = Path.of(System.getProperty("raftmq.deploy", "../deploy"))
@@ -30,6 +34,6 @@ public final class ReleaseBuild {
         String output = new String(build.getInputStream().readAllBytes(), UTF_8);
         assumeFalse(build.waitFor() == NO_HISTORY, output);
         assertThat(build.exitValue()).as("%s", output).isZero();
-        return CURRENT.resolve("target/releases").resolve(VERSION);
+        return Path.of(output.lines().reduce((earlier, later) -> later).orElseThrow());
     }
 }

@@ -122,7 +122,7 @@ public final class FeatureLevel {
     public static final int SITES = 4;
 
     /** The highest level this binary can replay. */
-    public static final int SUPPORTED = 4;
+    public static final int SUPPORTED = 5;
 
     private FeatureLevel() {}
 }
