@@ -1,5 +1,6 @@
 'use strict';
 
+const assert = require('node:assert/strict');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { format } = require('node:util');
 const { Producer, PushConsumer, SimpleConsumer } = require('rocketmq-client-nodejs');
@@ -9,6 +10,8 @@ const NODES = process.env.RAFTMQ_GRPC_ENDPOINTS.split(';');
 const DEADLINE_MS = 90_000;
 /** An invisible time that no test outlasts. */
 const LONG_MS = 600_000;
+/** A leader change can lose the response to a receive. Its messages then return after this time. */
+const INVISIBLE_MS = 45_000;
 const LOGGER = { debug() {}, info() {}, warn() {}, error: (...words) => console.error(format(...words).split('\n')[0]) };
 
 // A push consumer also opens default loggers and never closes them, and their timers would keep the process alive.
@@ -52,7 +55,7 @@ class Clients {
   }
 
   connection() {
-    return { endpoints: NODES[started++ % NODES.length], namespace: '', requestTimeout: DEADLINE_MS, logger: LOGGER, ...this.options };
+    return { endpoints: NODES[started++ % NODES.length], namespace: '', requestTimeout: 30_000, logger: LOGGER, ...this.options };
   }
 
   async #start(Client, options) {
@@ -73,17 +76,26 @@ async function until(what, condition) {
   }
 }
 
-async function receive(consumer, count, invisibleMs = LONG_MS) {
-  const received = [];
+async function receive(consumer, count, invisibleMs = INVISIBLE_MS) {
+  const received = new Map();
   await until(`${count} messages`, async () => {
-    received.push(...(await consumer.receive(count - received.length, invisibleMs)));
-    return received.length >= count;
+    for (const message of await consumer.receive(count - received.size, invisibleMs)) {
+      received.set(message.messageId, message);
+    }
+    return received.size >= count;
   });
-  return received;
+  return [...received.values()];
+}
+
+/** Asserts that exactly these bodies arrived, and that first attempts did so in this order. */
+function assertBodies(messages, expected) {
+  const first = bodies(messages.filter(message => message.deliveryAttempt === 1));
+  assert.deepEqual(bodies(messages).sort(), [...expected].sort());
+  assert.deepEqual(first, expected.filter(body => first.includes(body)));
 }
 
 function bodies(messages) {
   return messages.map(message => message.body.toString());
 }
 
-module.exports = { Clients, LONG_MS, bodies, receive, until };
+module.exports = { Clients, INVISIBLE_MS, LONG_MS, assertBodies, bodies, receive, until };

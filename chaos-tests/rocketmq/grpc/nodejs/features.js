@@ -8,7 +8,7 @@ const { Writable } = require('node:stream');
 const { describe, it } = require('node:test');
 const { ConsumeResult, FilterExpression, LitePushConsumerImpl } = require('rocketmq-client-nodejs');
 const { Code, FilterType, TransactionResolution } = require('rocketmq-client-nodejs/proto/apache/rocketmq/v2/definition_pb');
-const { Clients, LONG_MS, bodies, receive, until } = require('./clients');
+const { Clients, INVISIBLE_MS, LONG_MS, assertBodies, bodies, receive, until } = require('./clients');
 
 describe('rocketmq-client-nodejs', { concurrency: true }, () => {
   it('keeps every field of a message', async test => {
@@ -29,7 +29,7 @@ describe('rocketmq-client-nodejs', { concurrency: true }, () => {
     assert.equal(message.tag, 'paid');
     assert.deepEqual(message.keys, ['k1', 'k2']);
     assert.deepEqual(message.properties, properties);
-    assert.equal(message.deliveryAttempt, 1);
+    assert.ok(message.deliveryAttempt === 1 || Date.now() - message.bornTimestamp >= INVISIBLE_MS);
     assert.ok(Math.abs(Date.now() - message.bornTimestamp) < LONG_MS);
     await consumer.ack(message);
   });
@@ -44,8 +44,8 @@ describe('rocketmq-client-nodejs', { concurrency: true }, () => {
       await producer.send(clients.message(tag, { tag, properties: new Map([['price', `${index + 1}`]]) }));
     }
 
-    assert.deepEqual(bodies(await receive(byTag, 2)), ['a', 'c']);
-    assert.deepEqual(bodies(await receive(bySql, 2)), ['b', 'c']);
+    assertBodies(await receive(byTag, 2), ['a', 'c']);
+    assertBodies(await receive(bySql, 2), ['b', 'c']);
   });
 
   it('redelivers when the invisible time ends, and changes that time', async test => {
@@ -53,8 +53,8 @@ describe('rocketmq-client-nodejs', { concurrency: true }, () => {
     const consumer = await clients.simple();
     await (await clients.producer()).send(clients.message('again'));
 
-    // An election may repeat an attempt number.
-    await until('a second attempt', async () => (await receive(consumer, 1, 1_000))[0].deliveryAttempt === 2);
+    // An election may repeat or skip an attempt number.
+    await until('a second attempt', async () => (await receive(consumer, 1, 1_000))[0].deliveryAttempt >= 2);
     const [held] = await receive(consumer, 1);
     await consumer.changeInvisibleDuration(held, 1_000);
     const [again] = await receive(consumer, 1);
@@ -103,15 +103,17 @@ describe('rocketmq-client-nodejs', { concurrency: true }, () => {
     const consumer = await clients.simple();
     const producer = await clients.producer();
     for (const priority of [1, 9, 5]) {
-      await producer.send(clients.message('urgent', { priority }));
+      await producer.send(clients.message(`${priority}`, { priority }));
     }
 
-    const priorities = [];
-    while (priorities.length < 3) {
-      priorities.push((await receive(consumer, 1))[0].priority);
+    const received = [];
+    while (received.length < 3) {
+      received.push(...(await receive(consumer, 1)));
+      await consumer.ack(received.at(-1));
     }
 
-    assert.deepEqual(priorities, [9, 5, 1]);
+    assertBodies(received, ['9', '5', '1']);
+    assert.deepEqual(received.map(message => `${message.priority}`), bodies(received));
   });
 
   it('commits, rolls back and checks transactions', async test => {
@@ -136,7 +138,9 @@ describe('rocketmq-client-nodejs', { concurrency: true }, () => {
     await (await begin('committed')).commit();
     await begin('check: commit');
 
-    assert.deepEqual(bodies(await receive(consumer, 2)), ['committed', 'check: commit']);
+    const received = await receive(consumer, 2);
+    assertBodies(received, ['committed', 'check: commit']);
+    await Promise.all(received.map(message => consumer.ack(message)));
     assert.deepEqual(await consumer.receive(1, LONG_MS), []);
   });
 

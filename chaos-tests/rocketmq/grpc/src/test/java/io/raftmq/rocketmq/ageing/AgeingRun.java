@@ -42,7 +42,7 @@ public final class AgeingRun {
     public static void main(String[] args) {
         ClientEnvironment.PROPERTIES.forEach(System::setProperty);
         try {
-            Broker broker = Broker.start("ageing", 3, SETTINGS); // stops when the JVM exits
+            Broker broker = Broker.startProcesses("ageing", 3, SETTINGS); // stops when the JVM exits
             List<String> failures = new AgeingRun(broker, Duration.ofMinutes(Long.parseLong(args[0]))).run();
             System.out.println(failures.isEmpty() ? "PASSED" : "FAILED: " + String.join("; ", failures));
             System.exit(failures.isEmpty() ? 0 : 1);

@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The short form of {@link AgeingRun}. It judges no rate, and keeps the default retention so that no pause expires a message. */
 @Isolated("its traffic would starve the other clusters")
+@Tag("realtime")
+@Tag("release")
 class AgeingTest {
     /** For pools that start their threads late, and RocksDB's files. One protocol's connections exceed it. */
     private static final int ALLOWANCE = Churn.BARE_CONNECTIONS / 2;
@@ -22,7 +25,7 @@ class AgeingTest {
     @Test
     @Timeout(600)
     void everyMessageArrivesAndVisitorsLeaveNothingBehind() throws Exception {
-        try (Broker broker = Broker.start(
+        try (Broker broker = Broker.startProcesses(
                         "ageing", 1, "node.loops=1", "node.readers=2", "node.workers=2", "rocketmq.metrics=true");
                 Site site = new Site(broker)) {
             NodeProbe node = new NodeProbe(broker, 1);

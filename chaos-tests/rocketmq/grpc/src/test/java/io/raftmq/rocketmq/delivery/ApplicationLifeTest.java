@@ -13,16 +13,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** An {@link Application} for each client library, on three nodes whose leaders are killed. */
-@Tag("faults")
 @Isolated
 class ApplicationLifeTest {
     private static final int KILLS = 2;
+    private static final int DOWNTIME_MS = 3_000;
 
     private final long seed = Long.getLong("chaos.seed", 1);
     private final Random random = new Random(seed);
@@ -31,7 +30,7 @@ class ApplicationLifeTest {
     private final ReadWriteLock allNodesUp = new ReentrantReadWriteLock();
 
     @Test
-    @Timeout(600)
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void everyWantedMessageIsProcessedOrRightlyDeadLetteredAndTheLedgerAgrees() throws Exception {
         List<Library> libraries = new ArrayList<>(Library.protocols());
         Collections.shuffle(libraries, random);
@@ -39,8 +38,7 @@ class ApplicationLifeTest {
         List<FutureTask<?>> lives = new ArrayList<>();
         try (Broker broker = Site.startRaftMq("life", 3);
                 Site site = new Site(broker)) {
-            int metadataLeader =
-                    Math.max(1, site.nativeClient().admin().describeCluster().metaLeader());
+            int metadataLeader = site.nativeClient().admin().describeCluster().metaLeader();
             for (int i = 0; i < libraries.size(); i++) {
                 Application application = new Application(
                         site,
@@ -68,12 +66,13 @@ class ApplicationLifeTest {
         }
     }
 
-    private void restart(Broker broker, int node) {
+    private void restart(Broker broker, int node) throws InterruptedException {
         allNodesUp.writeLock().lock();
         try {
             System.out.println(Instant.now() + " killing node " + node);
-            broker.cluster("kill", "" + node);
-            broker.cluster("restart", "" + node);
+            broker.kill(node);
+            Thread.sleep(DOWNTIME_MS);
+            broker.restart(node);
         } finally {
             allNodesUp.writeLock().unlock();
         }

@@ -16,10 +16,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Drains backlogs through each protocol from a node of the last release and a node of this build in turn, with the same clients. */
+@Tag("realtime")
 class ConsumptionBenchmark {
     private static final int ROUNDS = Integer.getInteger("delivery.rounds", 5);
     private static final int BATCH = 100;
@@ -30,7 +32,7 @@ class ConsumptionBenchmark {
     @Timeout(3_600)
     void compare() throws Exception {
         try (Broker old = Broker.startRelease(ReleaseBuild.root().resolve("deploy"), "bench-release", 1);
-                Broker now = Broker.start("bench", 1);
+                Broker now = Broker.startProcesses("bench", 1);
                 Site release = new Site(old);
                 Site current = new Site(now)) {
             for (Library library : Library.protocols()) {

@@ -9,6 +9,7 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
+import io.raftmq.rocketmq.grpc.ClassicRetries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,13 +27,11 @@ final class DeliveryChecker {
 
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
-    /** A group's first commit passes unknown messages if the leader that served them has been killed. */
-    private static final Set<Part> PASSED_BY_A_COMMIT = Set.of(Part.COMMITTED, Part.UNKNOWN);
-
     private final Site site;
     private final Site.Group group;
     private final boolean onlyLeases;
     private final Map<String, List<String>> sent = new HashMap<>();
+    private final Map<String, UnknownBound> unknown = new HashMap<>();
     private final Map<String, Integer> deliveries = new ConcurrentHashMap<>();
 
     /** @param onlyLeases the group never commits offsets, which do not tell what became of a single message */
@@ -44,6 +43,11 @@ final class DeliveryChecker {
 
     void sent(String topic, String body) {
         sent.computeIfAbsent(topic, name -> new ArrayList<>()).add(body);
+        if (!onlyLeases) {
+            unknown.computeIfAbsent(
+                            topic, name -> new UnknownBound(site.nativeClient().admin(), group.name(), name))
+                    .sent();
+        }
     }
 
     /** The listener: returns whether this attempt succeeds. */
@@ -79,18 +83,17 @@ final class DeliveryChecker {
             GroupLedger.Counts counts = ledger.counts(topic);
             assertThat(counts.total()).as("%s", ledger).isEqualTo(bodies.size());
             Map<Part, Long> seen = Map.of(
-                    Part.ACKNOWLEDGED, bodies.stream().filter(this::isProcessed).count(),
+                    Part.UNKNOWN,
+                    onlyLeases ? 0 : unknown.get(topic).get(),
+                    Part.ACKNOWLEDGED,
+                    bodies.stream().filter(this::isProcessed).count(),
                     Part.FILTERED,
-                            bodies.stream()
-                                    .filter(body -> body.startsWith(UNWANTED))
-                                    .count(),
+                    bodies.stream().filter(body -> body.startsWith(UNWANTED)).count(),
                     Part.DEAD_LETTERED,
-                            bodies.stream()
-                                    .filter(body -> body.startsWith(POISON))
-                                    .count());
+                    bodies.stream().filter(body -> body.startsWith(POISON)).count());
             // The parts add up to the total, so with only leases these bounds are equalities.
             for (Part part : Part.values()) {
-                if (onlyLeases || !PASSED_BY_A_COMMIT.contains(part)) {
+                if (onlyLeases || part != Part.COMMITTED) {
                     assertThat(counts.of(part))
                             .as("%s of %s in %s", part, topic, ledger)
                             .isLessThanOrEqualTo(seen.getOrDefault(part, 0L));
@@ -123,7 +126,9 @@ final class DeliveryChecker {
                 .toList();
     }
 
-    private static void eventually(Runnable check) throws InterruptedException {
+    /** Waits longer for each of the group's retries that the classic client itself has delayed. */
+    private void eventually(Runnable check) throws InterruptedException {
+        int extensions = 0;
         long deadline = System.nanoTime() + DEADLINE.toNanos();
         while (true) {
             try {
@@ -131,7 +136,13 @@ final class DeliveryChecker {
                 return;
             } catch (AssertionError | RaftMqException notYet) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw notYet;
+                    Duration delay =
+                            ClassicRetries.remainingDelay(site.nativeClient().admin(), group.name());
+                    if (delay.isZero() || ++extensions > group.retries()) {
+                        throw notYet;
+                    }
+                    Thread.sleep(delay.toMillis());
+                    deadline = System.nanoTime() + DEADLINE.toNanos();
                 }
                 Thread.sleep(300);
             }

@@ -22,8 +22,7 @@ class DeliveryContractTest extends DeliveryContract {
     @BeforeAll
     static void connect(@TempDir Path dir) throws Exception {
         if (REFERENCE == null) {
-            // One node by default, because a leader change may repeat messages.
-            raftMq = Site.startRaftMq("contract", Integer.getInteger("rocketmq.nodes", 1));
+            raftMq = Site.startRaftMq("contract", Integer.getInteger("rocketmq.nodes", 3));
             site = new Site(raftMq);
         } else {
             reference = new RealRocketMq(Path.of(REFERENCE), dir);

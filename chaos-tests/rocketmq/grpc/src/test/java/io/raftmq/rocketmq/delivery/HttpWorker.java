@@ -23,8 +23,8 @@ final class HttpWorker {
     private final Member member;
     private int requests;
 
-    private static final class UnavailableException extends IOException {
-        UnavailableException(String message) {
+    private static final class WrongModeException extends IOException {
+        WrongModeException(String message) {
             super(message);
         }
     }
@@ -37,11 +37,11 @@ final class HttpWorker {
     /** The first receive subscribes. Later failures are repeated, as an application would. */
     AutoCloseable start() throws Exception {
         JsonNode[] first = new JsonNode[1];
-        Fixture.await("a leader, and the end of the former members", () -> {
+        Fixture.await("the end of the former members", () -> {
             try {
                 first[0] = receive("0s");
                 return true;
-            } catch (UnavailableException notYet) {
+            } catch (WrongModeException notYet) {
                 return false;
             }
         });
@@ -90,10 +90,8 @@ final class HttpWorker {
                         .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
-        if (response.statusCode() == 503
-                || response.statusCode() == 504
-                || response.body().contains("WRONG_GROUP_MODE")) {
-            throw new UnavailableException(response.body());
+        if (response.body().contains("WRONG_GROUP_MODE")) {
+            throw new WrongModeException(response.body());
         }
         if (response.statusCode() / 100 != 2) {
             throw new IOException(response.body());

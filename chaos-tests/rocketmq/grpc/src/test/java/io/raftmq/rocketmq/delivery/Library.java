@@ -5,14 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.PushConsumer;
 import io.raftmq.client.PushConsumerOptions;
+import io.raftmq.rocketmq.grpc.ClientSettings;
 import io.raftmq.rocketmq.grpc.Fixture;
 import java.lang.reflect.Field;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
@@ -50,11 +49,8 @@ public enum Library {
             member.subscriptions().forEach((topic, tags) -> filters.put(topic, new FilterExpression(tags)));
             return Fixture.PROVIDER
                     .newPushConsumerBuilder()
-                    .setClientConfiguration(ClientConfiguration.newBuilder()
-                            .setEndpoints(site.grpcEndpoints())
-                            .enableSsl(false)
-                            .setRequestTimeout(Duration.ofMillis(Site.TIMEOUT_MS))
-                            .build())
+                    .setClientConfiguration(
+                            ClientSettings.grpc(site.grpcEndpoints()).build())
                     .setConsumerGroup(member.group().name())
                     .setConsumptionThreadCount(THREADS)
                     .setSubscriptionExpressions(filters)
@@ -108,11 +104,10 @@ public enum Library {
 
     private static AutoCloseable startClassic(DefaultMQPushConsumer consumer, Site site, Member member)
             throws Exception {
-        consumer.setNamesrvAddr(site.nameServers());
+        ClientSettings.configure(consumer, site.nameServers());
         consumer.setInstanceName(member.id());
         consumer.setConsumeThreadMin(THREADS);
         consumer.setMaxReconsumeTimes(member.group().retries());
-        consumer.setMqClientApiTimeout(Site.TIMEOUT_MS);
         consumer.setPollNameServerInterval(2_000);
         consumer.setHeartbeatBrokerInterval(3_000);
         consumer.setPersistConsumerOffsetInterval(500);
@@ -122,8 +117,6 @@ public enum Library {
         }
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             context.setDelayLevelWhenNextConsume(1);
-            // If a send-back meets a killed node, the client itself picks a delay by this count: 10 s to 2 h.
-            messages.get(0).setReconsumeTimes(0);
             return member.listener().test(new String(messages.get(0).getBody(), UTF_8))
                     ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS
                     : ConsumeConcurrentlyStatus.RECONSUME_LATER;

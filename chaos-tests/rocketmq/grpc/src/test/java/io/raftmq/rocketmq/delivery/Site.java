@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftmq.chaos.release.ReleaseBuild;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.rocketmq.Broker;
+import io.raftmq.rocketmq.grpc.ClientSettings;
 import io.raftmq.rocketmq.grpc.Fixture;
 import io.raftmq.rocketmq.grpc.RealRocketMq;
+import io.raftmq.simulation.Simulation;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.client.exception.MQClientException;
@@ -15,7 +17,6 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageRequestMode;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.remoting.protocol.subscription.ExponentialRetryPolicy;
 import org.apache.rocketmq.remoting.protocol.subscription.GroupRetryPolicyType;
@@ -29,6 +30,9 @@ public final class Site implements AutoCloseable {
     static final boolean LAST_RELEASE = Boolean.getBoolean("delivery.last-release");
 
     static final int QUEUES = 2;
+
+    /** On virtual time, the default of mqadmin. */
+    private static final int ADMIN_TIMEOUT_MS = Simulation.isActive() ? 5_000 : TIMEOUT_MS;
 
     private static final AtomicInteger NAMES = new AtomicInteger();
 
@@ -48,11 +52,9 @@ public final class Site implements AutoCloseable {
     public Site(Broker raftMq) throws Exception {
         this.raftMq = raftMq;
         nativeClient = isRaftMq() ? RaftMqClient.connect(raftMq.bootstrap()) : null;
-        producer.setNamesrvAddr(nameServers());
-        producer.setSendMsgTimeout(TIMEOUT_MS);
-        producer.setMqClientApiTimeout(TIMEOUT_MS);
+        ClientSettings.configure(producer, nameServers());
         producer.start();
-        brokers = api().getBrokerClusterInfo(TIMEOUT_MS).getBrokerAddrTable().values().stream()
+        brokers = api().getBrokerClusterInfo(ADMIN_TIMEOUT_MS).getBrokerAddrTable().values().stream()
                 .map(BrokerData::selectBrokerAddr)
                 .toList();
     }
@@ -91,10 +93,9 @@ public final class Site implements AutoCloseable {
         return producer;
     }
 
-    /** One at a time, because a burst of elections would stall the other tests on this cluster. */
-    public synchronized String createTopic(String topic) throws Exception {
-        askEachBroker(
-                broker -> api().createTopic(broker, "TBW102", new TopicConfig(topic, QUEUES, QUEUES), TIMEOUT_MS));
+    public String createTopic(String topic) throws Exception {
+        askEachBroker(broker ->
+                api().createTopic(broker, "TBW102", new TopicConfig(topic, QUEUES, QUEUES), ADMIN_TIMEOUT_MS));
         awaitRoute(topic);
         return topic;
     }
@@ -102,7 +103,7 @@ public final class Site implements AutoCloseable {
     void awaitRoute(String topic) throws Exception {
         Fixture.await("a route to " + topic, () -> {
             try {
-                return api().getTopicRouteInfoFromNameServer(topic, TIMEOUT_MS) != null;
+                return api().getTopicRouteInfoFromNameServer(topic, ADMIN_TIMEOUT_MS) != null;
             } catch (MQClientException notYet) {
                 return false;
             }
@@ -110,7 +111,7 @@ public final class Site implements AutoCloseable {
     }
 
     void deleteTopic(String topic) throws Exception {
-        askEachBroker(broker -> api().deleteTopicInBroker(broker, topic, TIMEOUT_MS));
+        askEachBroker(broker -> api().deleteTopicInBroker(broker, topic, ADMIN_TIMEOUT_MS));
     }
 
     public Group declare(String name, int retries) throws Exception {
@@ -119,56 +120,35 @@ public final class Site implements AutoCloseable {
         config.setRetryMaxTimes(retries);
         config.getGroupRetryPolicy().setType(GroupRetryPolicyType.EXPONENTIAL);
         config.getGroupRetryPolicy().setExponentialRetryPolicy(new ExponentialRetryPolicy(1_000, 1_000, 1));
-        askEachBroker(broker -> api().createSubscriptionGroup(broker, config, TIMEOUT_MS));
+        askEachBroker(broker -> api().createSubscriptionGroup(broker, config, ADMIN_TIMEOUT_MS));
         return new Group(name, retries);
     }
 
     void usePop(Group group, String topic) throws Exception {
         askEachBroker(broker ->
-                api().setMessageRequestMode(broker, topic, group.name(), MessageRequestMode.POP, 0, TIMEOUT_MS));
+                api().setMessageRequestMode(broker, topic, group.name(), MessageRequestMode.POP, 0, ADMIN_TIMEOUT_MS));
     }
 
     List<String> members(Group group) throws Exception {
-        return api().getConsumerIdListByGroup(brokers.get(0), group.name(), TIMEOUT_MS);
+        return api().getConsumerIdListByGroup(brokers.get(0), group.name(), ADMIN_TIMEOUT_MS);
     }
 
     void rewind(Group group, String topic) throws Exception {
-        askEachBroker(broker -> api().invokeBrokerToResetOffset(broker, topic, group.name(), 1, true, TIMEOUT_MS));
+        askEachBroker(
+                broker -> api().invokeBrokerToResetOffset(broker, topic, group.name(), 1, true, ADMIN_TIMEOUT_MS));
     }
 
     void send(String topic, String tag, String body) throws Exception {
-        Fixture.await("the producer's route to " + topic, () -> loadRoute(topic));
         producer.send(new Message(topic, tag, body.getBytes(UTF_8)));
-    }
-
-    /** A send gives up on its route after 3 s, and the client's poll of all other topics can hold their common lock for longer. */
-    @SuppressWarnings("deprecation")
-    private boolean loadRoute(String topic) {
-        var sender = producer.getDefaultMQProducerImpl();
-        if (!sender.getTopicPublishInfoTable().containsKey(topic)) {
-            sender.getMqClientFactory().updateTopicRouteInfoFromNameServer(topic);
-        }
-        return sender.getTopicPublishInfoTable().containsKey(topic);
     }
 
     private interface Request {
         void send(String broker) throws Exception;
     }
 
-    /** During an election a node tells the tool to ask again. */
     private void askEachBroker(Request request) throws Exception {
         for (String broker : brokers) {
-            Fixture.await("a leader", () -> {
-                try {
-                    request.send(broker);
-                    return true;
-                } catch (MQClientException refused) {
-                    if (refused.getResponseCode() != ResponseCode.SERVICE_NOT_AVAILABLE) {
-                        throw refused;
-                    }
-                    return false;
-                }
-            });
+            request.send(broker);
         }
     }
 

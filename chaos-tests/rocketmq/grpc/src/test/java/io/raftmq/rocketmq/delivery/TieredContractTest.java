@@ -2,6 +2,7 @@ package io.raftmq.rocketmq.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.chaos.tier.TestStore;
 import io.raftmq.chaos.tier.TierProbe;
 import io.raftmq.client.Admin;
 import io.raftmq.rocketmq.Broker;
@@ -25,7 +26,11 @@ class TieredContractTest extends DeliveryContract {
 
     @BeforeAll
     static void connect(@TempDir Path dir) throws Exception {
-        tiered = TieredSite.start(dir, "tiered-contract", 1, Broker.SEVERAL_LOOPS, "retention.check=200ms");
+        tiered = TieredSite.start(
+                TestStore.directory(dir),
+                settings -> Broker.start("tiered-contract", 3, settings),
+                Broker.SEVERAL_LOOPS,
+                "retention.check=200ms");
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.chaos.tier.TestStore;
 import io.raftmq.chaos.tier.TierProbe;
 import io.raftmq.client.Admin;
 import io.raftmq.client.Message;
@@ -15,6 +16,7 @@ import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.SendReceipt;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.rocketmq.Broker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,13 +30,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.rocketmq.client.exception.MQClientException;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +47,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A history of several times {@code log.max.bytes}, on three nodes with the default heap. Only disk pressure frees their logs. */
 @Isolated("its traffic would starve the other clusters")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("realtime")
+@Tag("release")
 class TieredHistoryTest {
     private static final String TOPIC = "history";
     private static final int SEGMENT_BYTES = 16 << 20;
@@ -71,9 +74,8 @@ class TieredHistoryTest {
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     static void sendHistory(@TempDir Path dir) throws Exception {
         tiered = TieredSite.start(
-                dir,
-                "tiered-history",
-                3,
+                TestStore.start(dir, Broker.freeBasePort()),
+                settings -> Broker.startProcesses("tiered-history", 3, settings),
                 "log.segment.bytes=" + SEGMENT_BYTES,
                 "log.max.bytes=" + LOG_BYTES,
                 "tier.cache.bytes=" + LOG_BYTES);
@@ -134,11 +136,14 @@ class TieredHistoryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 33, 99})
+    @SuppressWarnings("deprecation")
     void messagesAreFoundByKey(int percent) throws Exception {
         int number = MESSAGES * percent / 100;
         assertThat(numbers(admin.find(MessageQuery.byKey(TOPIC, "key-" + number))))
                 .containsExactly(number);
-        assertThat(queryOnceLoaded("key-" + (number + 1)))
+        assertThat(site.classicClient()
+                        .queryMessage(TOPIC, "key-" + (number + 1), 8, 0, Long.MAX_VALUE)
+                        .getMessageList())
                 .map(message -> numberOf(new String(message.getBody(), UTF_8)))
                 .containsOnly(number + 1);
         String page = TierProbe.get(
@@ -146,23 +151,6 @@ class TieredHistoryTest {
         assertThat(new ObjectMapper().readTree(page).findValuesAsText("body"))
                 .map(TieredHistoryTest::numberOf)
                 .containsExactly(number + 2);
-    }
-
-    /** A load of more than two seconds gives SYSTEM_BUSY, which the classic client reports as no message. */
-    @SuppressWarnings("deprecation")
-    private static List<MessageExt> queryOnceLoaded(String key) throws Exception {
-        List<MessageExt> found = new ArrayList<>();
-        TierProbe.awaitNone("the query's failure", () -> {
-            try {
-                found.addAll(site.classicClient()
-                        .queryMessage(TOPIC, key, 8, 0, Long.MAX_VALUE)
-                        .getMessageList());
-                return List.of();
-            } catch (MQClientException loading) {
-                return List.of(loading);
-            }
-        });
-        return found;
     }
 
     @ParameterizedTest

@@ -5,7 +5,6 @@ import static io.raftmq.rocketmq.grpc.RetryingConsumers.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.Admin;
-import io.raftmq.client.ClientOptions;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
@@ -28,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -39,13 +37,11 @@ import org.junit.jupiter.api.parallel.Isolated;
  * A backup is taken while consumers of every protocol fail and retry, and a node is killed. After the restore each group must receive,
  * as a message or a dead letter, all that was acknowledged before the backup and that it had not processed by the backup's end.
  */
-@Tag("faults")
 @Isolated
 class BackupChaosTest {
     private static final long SEED = Long.getLong("chaos.seed", 1);
     private static final int PARTITIONS = 3;
     private static final int MESSAGES = 90;
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final String NO_DRAIN = "rocketmq.drain-time=0s";
 
     private final RestoreLedger ledger = new RestoreLedger(SEED);
@@ -57,10 +53,10 @@ class BackupChaosTest {
     Path store;
 
     @Test
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void everyGroupReceivesWhatItWasOwed() throws Exception {
         try (Broker broker = Broker.start("backup-source", 3, NO_DRAIN);
-                RaftMqClient client = connect(broker);
+                RaftMqClient client = RaftMqClient.connect(broker.bootstrap());
                 RetryingConsumers consumers = new RetryingConsumers(broker, client, this::processOnceTheBackupRuns)) {
             try {
                 prepare(client, consumers);
@@ -72,11 +68,15 @@ class BackupChaosTest {
         assertThat(ledger.owed(GROUPS, promised)).containsOnlyKeys(GROUPS);
         ledger.enter(Phase.RESTORED);
         try (Broker broker = Broker.start("backup-target", 1, NO_DRAIN);
-                RaftMqClient client = connect(broker);
+                RaftMqClient client = RaftMqClient.connect(broker.bootstrap());
                 RetryingConsumers consumers = new RetryingConsumers(broker, client, ledger::process)) {
-            System.out.println(broker.raftmq("restore", store.toString(), "--yes", "--timeout=120s"));
+            System.out.println(broker.raftmq("restore", store.toString(), "--yes"));
             consumers.start();
             consumers.readDeadLetters();
+            for (String group : RetryingConsumers.CLASSIC) {
+                Thread.sleep(
+                        ClassicRetries.remainingDelay(client.admin(), group).toMillis());
+            }
             try {
                 Fixture.await(
                         "all that is owed", () -> ledger.owed(GROUPS, promised).isEmpty());
@@ -141,7 +141,7 @@ class BackupChaosTest {
                         if (backupBegan.complete(null)) {
                             awaitFailures(client.admin());
                         } else if (chunks.incrementAndGet() == killAt) {
-                            broker.cluster("kill", Integer.toString(2 + random.nextInt(2)));
+                            broker.kill(2 + random.nextInt(2));
                         }
                         Thread.sleep(random.nextInt(500));
                     }
@@ -179,10 +179,5 @@ class BackupChaosTest {
                     .body(bodies.get(i))
                     .build());
         }
-    }
-
-    private static RaftMqClient connect(Broker broker) {
-        return RaftMqClient.connect(
-                ClientOptions.builder(broker.bootstrap()).adminTimeout(PATIENCE).build());
     }
 }

@@ -30,7 +30,7 @@ import org.apache.rocketmq.client.apis.message.MessageView;
 import org.apache.rocketmq.client.apis.producer.Producer;
 import org.apache.rocketmq.client.apis.producer.TransactionChecker;
 
-/** One test's topic, group and clients, on the cluster that all tests share. */
+/** One test's topic, group and clients, on a cluster that runs while any fixture is open. */
 public final class Fixture implements AutoCloseable {
     public static final ClientServiceProvider PROVIDER = ClientServiceProvider.loadService();
     /** An invisible time that no test outlasts. */
@@ -38,6 +38,7 @@ public final class Fixture implements AutoCloseable {
 
     private static final Duration DEADLINE = Duration.ofSeconds(90);
     private static final AtomicInteger NAMES = new AtomicInteger();
+    private static int openFixtures;
     private static Broker broker;
     private static RaftMqClient nativeClient;
 
@@ -46,6 +47,12 @@ public final class Fixture implements AutoCloseable {
 
     private final Deque<AutoCloseable> clients = new ConcurrentLinkedDeque<>();
     private boolean tls;
+
+    public Fixture() {
+        synchronized (Fixture.class) {
+            openFixtures++;
+        }
+    }
 
     public static synchronized Broker broker() {
         if (broker == null) {
@@ -65,29 +72,9 @@ public final class Fixture implements AutoCloseable {
         return nativeClient().admin();
     }
 
-    public Fixture partitions(int count) throws Exception {
+    public Fixture partitions(int count) {
         admin().createTopic(topic, count, TopicSettings.defaults());
-        awaitLeaders(topic);
         return this;
-    }
-
-    /**
-     * Partitions with one replica, for tests of exact deliveries. A leader change may repeat a delivery, or lose the response to a
-     * committed lease. Requests to the other nodes are still forwarded.
-     */
-    public Fixture partitionsWithFixedLeaders(int count) throws Exception {
-        admin().createTopic(topic, count, TopicSettings.defaults().withReplicationFactor(1));
-        awaitLeaders(topic);
-        return this;
-    }
-
-    /** A receive that finds nothing fails if a partition's first election takes more than a few seconds. */
-    static void awaitLeaders(String topic) throws Exception {
-        await(
-                "the leaders of " + topic,
-                () -> admin().describeTopic(topic)
-                        .filter(known -> known.partitions().stream().allMatch(each -> each.leader() >= 0))
-                        .isPresent());
     }
 
     /** The client's default. */
@@ -183,10 +170,8 @@ public final class Fixture implements AutoCloseable {
     }
 
     private ClientConfiguration configuration() {
-        return ClientConfiguration.newBuilder()
-                .setEndpoints(String.join(";", broker().values("grpc")))
+        return ClientSettings.grpc(String.join(";", broker().values("grpc")))
                 .enableSsl(tls)
-                .setRequestTimeout(Duration.ofSeconds(30))
                 .build();
     }
 
@@ -203,7 +188,20 @@ public final class Fixture implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
-        closeTogether(clients);
+        try {
+            closeTogether(clients);
+        } finally {
+            releaseCluster();
+        }
+    }
+
+    private static synchronized void releaseCluster() {
+        if (--openFixtures == 0 && broker != null) {
+            try (Broker unused = broker) {
+                broker = null;
+                nativeClient.close();
+            }
+        }
     }
 
     /** Each client takes seconds to close. */

@@ -20,7 +20,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
@@ -31,11 +30,13 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Real clients that know only the address of HAProxy, which runs the shipped configuration. */
 @Isolated
+@Tag("realtime")
 class LoadBalancerTest {
     private static final String TOPIC = "balanced";
 
@@ -50,9 +51,7 @@ class LoadBalancerTest {
     @Test
     void clientsOutliveAFrozenNodeAndTheConsoleOutlivesTheQuorum() throws Exception {
         assumeTrue(LoadBalancer.isInstalled(), "needs HAProxy; see .ci/install-system");
-        String[] settings = Stream.concat(Stream.of(balancer.nodeSettings()), Stream.of("raft.pause-tolerance=0s"))
-                .toArray(String[]::new);
-        try (Broker cluster = Broker.start("balanced", 3, settings);
+        try (Broker cluster = Broker.startProcesses("balanced", 3, balancer.nodeSettings());
                 balancer) {
             balancer.start(cluster);
             try (RaftMqClient client = RaftMqClient.connect(cluster.bootstrap())) {
@@ -60,7 +59,7 @@ class LoadBalancerTest {
             }
             int frozen;
             try {
-                startClients();
+                startClients(cluster);
                 exchange("before");
                 frozen = nodeWithGrpcClient(cluster);
                 cluster.cluster("pause", Integer.toString(frozen));
@@ -96,32 +95,33 @@ class LoadBalancerTest {
         return node.get();
     }
 
-    private void startClients() throws Exception {
+    private void startClients(Broker cluster) throws Exception {
         classic = new DefaultMQProducer("balanced_producers");
         classic.setNamesrvAddr(balancer.nameServer());
         classic.setVipChannelEnabled(true);
         classic.start();
         clients.push(classic::shutdown);
 
-        DefaultMQPushConsumer consumer = eventually(this::startConsumer);
+        DefaultMQPushConsumer consumer = start(cluster, this::startConsumer);
         clients.push(consumer::shutdown);
 
-        ClientConfiguration tls = ClientConfiguration.newBuilder()
-                .setEndpoints(balancer.grpc())
-                .enableSsl(true)
-                .setRequestTimeout(Duration.ofSeconds(30))
-                .build();
-        grpc = eventually(() -> PROVIDER.newProducerBuilder()
-                .setClientConfiguration(tls)
-                .setTopics(TOPIC)
-                .build());
+        ClientConfiguration tls =
+                ClientSettings.grpc(balancer.grpc()).enableSsl(true).build();
+        grpc = start(
+                cluster,
+                () -> PROVIDER.newProducerBuilder()
+                        .setClientConfiguration(tls)
+                        .setTopics(TOPIC)
+                        .build());
         clients.push(grpc);
-        receiver = eventually(() -> PROVIDER.newSimpleConsumerBuilder()
-                .setClientConfiguration(tls)
-                .setConsumerGroup("balanced_grpc")
-                .setAwaitDuration(Duration.ofSeconds(1))
-                .setSubscriptionExpressions(Map.of(TOPIC, FilterExpression.SUB_ALL))
-                .build());
+        receiver = start(
+                cluster,
+                () -> PROVIDER.newSimpleConsumerBuilder()
+                        .setClientConfiguration(tls)
+                        .setConsumerGroup("balanced_grpc")
+                        .setAwaitDuration(Duration.ofSeconds(1))
+                        .setSubscriptionExpressions(Map.of(TOPIC, FilterExpression.SUB_ALL))
+                        .build());
         clients.push(receiver);
         eventually(this::receive);
     }
@@ -129,8 +129,7 @@ class LoadBalancerTest {
     /** The balancer also cuts the connections to a node that is only slow. That fails a start, and can end a membership. */
     private DefaultMQPushConsumer startConsumer() throws Exception {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("balanced_classic");
-        consumer.setNamesrvAddr(balancer.nameServer());
-        consumer.setMqClientApiTimeout(30_000);
+        ClientSettings.configure(consumer, balancer.nameServer());
         consumer.setHeartbeatBrokerInterval(1_000);
         consumer.setPollNameServerInterval(1_000);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
@@ -167,6 +166,18 @@ class LoadBalancerTest {
             receiver.ack(message);
         }
         return byGrpc;
+    }
+
+    /** A client's start may fail only if the balancer has taken a node out of service. */
+    private static <T> T start(Broker cluster, Callable<T> client) throws Exception {
+        try {
+            return client.call();
+        } catch (Exception e) {
+            if (!Files.readString(cluster.directory().resolve("haproxy.log")).contains(" is DOWN")) {
+                throw e;
+            }
+            return eventually(client);
+        }
     }
 
     /** A call fails if the balancer cuts its connection. */

@@ -34,6 +34,7 @@ import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageRequestMode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @EnabledIfSystemProperty(named = "rocketmq.sources", matches = ".+")
 @Execution(ExecutionMode.SAME_THREAD)
 @SuppressWarnings("deprecation") // the producer's internals stand in for the admin tools
+@Tag("realtime")
 class MigrationSourceTest {
     private static final int TIMEOUT_MS = 30_000;
 

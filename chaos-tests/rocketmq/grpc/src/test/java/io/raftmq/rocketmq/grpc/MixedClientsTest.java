@@ -33,7 +33,7 @@ class MixedClientsTest {
 
     @Test
     void eachKindOfConsumerReadsWhatEachKindOfProducerSent() throws Exception {
-        SimpleConsumer grpc = fixture.partitionsWithFixedLeaders(1).simple();
+        SimpleConsumer grpc = fixture.partitions(1).simple();
 
         fixture.producer()
                 .send(fixture.message("grpc")
@@ -73,9 +73,7 @@ class MixedClientsTest {
 
     private void sendClassic() throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer("classic_producers");
-        producer.setNamesrvAddr(Fixture.broker().nameServers());
-        producer.setSendMsgTimeout(30_000);
-        producer.setMqClientApiTimeout(30_000);
+        ClientSettings.configure(producer, Fixture.broker().nameServers());
         producer.start();
         try {
             var message = new org.apache.rocketmq.common.message.Message(
@@ -89,8 +87,7 @@ class MixedClientsTest {
 
     private List<String> readClassic() throws Exception {
         DefaultLitePullConsumer consumer = new DefaultLitePullConsumer(fixture.group + "_classic");
-        consumer.setNamesrvAddr(Fixture.broker().nameServers());
-        consumer.setMqClientApiTimeout(30_000);
+        ClientSettings.configure(consumer, Fixture.broker().nameServers());
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.start();
         try {

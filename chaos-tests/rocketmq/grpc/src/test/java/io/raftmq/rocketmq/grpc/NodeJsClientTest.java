@@ -22,14 +22,21 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs npm's rocketmq-client-nodejs and ali-ons, in processes of their own. The tests themselves are in this module's directory nodejs. */
+@Tag("realtime")
 class NodeJsClientTest {
     private static final Path TESTS = Path.of("nodejs").toAbsolutePath();
     private static final Path MANUAL = Path.of(System.getProperty("raftmq.deploy"), "..", "docs", "grpc.md");
+
+    /** Keeps the shared cluster running. */
+    @AutoClose
+    private final Fixture fixture = new Fixture();
 
     @TempDir
     Path directory;
@@ -47,8 +54,6 @@ class NodeJsClientTest {
 
     @Test
     void everyFeatureWorks() throws Exception {
-        // Exact deliveries need fixed leaders; see Fixture.partitionsWithFixedLeaders.
-        TopicSettings oneReplica = TopicSettings.defaults().withReplicationFactor(1);
         for (String name : List.of(
                 "fields",
                 "filters",
@@ -60,19 +65,14 @@ class NodeJsClientTest {
                 "transactions",
                 "dead",
                 "refused")) {
-            admin().createTopic("nodejs_" + name, 1, oneReplica);
+            admin().createTopic("nodejs_" + name, 1, TopicSettings.defaults());
         }
-        admin().createTopic("nodejs_shared", 3, oneReplica);
-        admin().createTopic("nodejs_fifo", 2, oneReplica);
+        admin().createTopic("nodejs_shared", 3, TopicSettings.defaults());
+        admin().createTopic("nodejs_fifo", 2, TopicSettings.defaults());
         GroupSettings quickRetries =
                 GroupSettings.unchanged().withMaxAttempts(3).withRetry(RetryPolicy.fixed(Duration.ofMillis(200)));
         admin().alterGroup("nodejs_fifo", quickRetries);
         admin().alterGroup("nodejs_dead", quickRetries);
-        for (String topic : admin().listTopics()) {
-            if (topic.startsWith("nodejs_")) {
-                Fixture.awaitLeaders(topic);
-            }
-        }
 
         String output = node(
                 Map.of(

@@ -14,13 +14,11 @@ import org.apache.rocketmq.client.apis.ClientException;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.producer.Producer;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Kills a node of the shared cluster, so it runs last. */
+/** Kills a node under a producer and a push consumer. */
 @Isolated
-@Order(Integer.MAX_VALUE)
 class NodeKillTest {
     @AutoClose
     private final Fixture fixture = new Fixture();
@@ -38,10 +36,11 @@ class NodeKillTest {
         send(producer, sent);
         await("the first message", () -> !received.isEmpty());
 
-        CompletableFuture<String> killed =
-                CompletableFuture.supplyAsync(() -> Fixture.broker().cluster("kill", "1"));
+        CompletableFuture<Void> killed =
+                CompletableFuture.runAsync(() -> Fixture.broker().kill(1));
         for (int afterKill = 0; afterKill < 10; afterKill += killed.isDone() ? 1 : 0) {
             send(producer, sent);
+            Thread.sleep(10);
         }
         killed.join();
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.parallel.Execution;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("its browser would starve the other clusters")
 @Execution(ExecutionMode.SAME_THREAD)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("realtime")
 class OnCallTest {
     private static final String TOPIC = "orders";
     private static final String POISON = "order-123";
@@ -227,9 +229,8 @@ class OnCallTest {
 
     private static void startClassic(String group) throws Exception {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
-        consumer.setNamesrvAddr(broker.nameServers());
+        ClientSettings.configure(consumer, broker.nameServers());
         consumer.setInstanceName("pod-" + group);
-        consumer.setMqClientApiTimeout(30_000);
         consumer.setPersistConsumerOffsetInterval(500);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(TOPIC, "paid");
@@ -258,11 +259,8 @@ class OnCallTest {
         admin.alterGroup(
                 group,
                 GroupSettings.unchanged().withMaxAttempts(1_000).withRetry(RetryPolicy.fixed(Duration.ofSeconds(2))));
-        ClientConfiguration configuration = ClientConfiguration.newBuilder()
-                .setEndpoints(broker.values("grpc").get(0))
-                .enableSsl(false)
-                .setRequestTimeout(Duration.ofSeconds(30))
-                .build();
+        ClientConfiguration configuration =
+                ClientSettings.grpc(broker.values("grpc").get(0)).build();
         CONSUMERS.put(
                 group,
                 Fixture.PROVIDER

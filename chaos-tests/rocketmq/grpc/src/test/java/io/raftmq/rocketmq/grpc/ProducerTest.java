@@ -28,8 +28,7 @@ class ProducerTest {
 
     @Test
     void aMessageKeepsItsFieldsOverTls() throws Exception {
-        SimpleConsumer consumer =
-                fixture.partitionsWithFixedLeaders(2).withTls().simple();
+        SimpleConsumer consumer = fixture.partitions(2).withTls().simple();
         String text = "größer als ein Fenster ".repeat(100_000);
 
         SendReceipt receipt = fixture.producer()
@@ -64,7 +63,7 @@ class ProducerTest {
 
     @Test
     void aTimedMessageArrivesAtItsTimeUnlessItIsRecalled() throws Exception {
-        SimpleConsumer consumer = fixture.partitionsWithFixedLeaders(1).simple();
+        SimpleConsumer consumer = fixture.partitions(1).simple();
         Producer producer = fixture.producer();
         long now = System.currentTimeMillis();
         SendReceipt recalled = producer.send(fixture.message("recalled")
@@ -92,7 +91,7 @@ class ProducerTest {
 
     @Test
     void higherPrioritiesArriveFirst() throws Exception {
-        SimpleConsumer consumer = fixture.partitionsWithFixedLeaders(1).simple();
+        SimpleConsumer consumer = fixture.partitions(1).simple();
         Producer producer = fixture.producer();
         for (int priority : new int[] {0, 3, 50, 5}) {
             producer.send(fixture.message("p" + priority).setPriority(priority).build());
@@ -106,7 +105,7 @@ class ProducerTest {
 
     @Test
     void aTransactionEndsByCommitRollbackOrCheck() throws Exception {
-        SimpleConsumer consumer = fixture.partitionsWithFixedLeaders(2).simple();
+        SimpleConsumer consumer = fixture.partitions(2).simple();
         AtomicInteger checks = new AtomicInteger();
         Producer producer = fixture.producer(half -> switch (body(half)) {
             case "checked" ->

@@ -18,11 +18,9 @@ import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageView;
 import org.apache.rocketmq.client.apis.producer.Producer;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** The Java client's push consumer. */
-@Order(1)
 class PushConsumerTest {
     @AutoClose
     private final Fixture fixture = new Fixture();
@@ -31,7 +29,7 @@ class PushConsumerTest {
 
     @Test
     void twoMembersShareConcurrentSendsToMorePartitionsThanQueues() throws Exception {
-        fixture.partitionsWithFixedLeaders(10);
+        fixture.partitions(10);
         fixture.push(this::accept);
         fixture.push(this::accept);
         Producer producer = fixture.producer();
@@ -55,7 +53,7 @@ class PushConsumerTest {
 
     @Test
     void aMessageThatKeepsFailingBecomesADeadLetterThatCanBeConsumed() throws Exception {
-        fixture.partitionsWithFixedLeaders(1).retries(3).push(message -> {
+        fixture.partitions(1).retries(3).push(message -> {
             received.add(message);
             return ConsumeResult.FAILURE;
         });
@@ -77,7 +75,7 @@ class PushConsumerTest {
 
     @Test
     void aFailureHoldsUpOnlyItsMessageGroup() throws Exception {
-        fixture.partitionsWithFixedLeaders(1).retries(1_000).push(message -> {
+        fixture.partitions(1).retries(1_000).push(message -> {
             boolean blocked = body(message).equals("a1") && !bodies(received).contains("b2");
             return blocked || (body(message).equals("a2") && message.getDeliveryAttempt() == 1)
                     ? ConsumeResult.FAILURE
@@ -96,7 +94,7 @@ class PushConsumerTest {
 
     @Test
     void aSlowListenerKeepsItsMessageBeyondTheLease() throws Exception {
-        fixture.partitionsWithFixedLeaders(1).push(message -> {
+        fixture.partitions(1).push(message -> {
             received.add(message);
             // A message with a message group is leased for 10 s.
             return CompletableFuture.supplyAsync(

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
-import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientException;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
@@ -77,8 +76,7 @@ final class RetryingConsumers implements AutoCloseable {
 
     private void classic(String group, int retries) throws Exception {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
-        consumer.setNamesrvAddr(broker.nameServers());
-        consumer.setMqClientApiTimeout(30_000);
+        ClientSettings.configure(consumer, broker.nameServers());
         consumer.setInstanceName(group + "-" + System.nanoTime());
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.setMaxReconsumeTimes(retries);
@@ -86,10 +84,6 @@ final class RetryingConsumers implements AutoCloseable {
         consumer.subscribe(TOPIC, "*");
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
             context.setDelayLevelWhenNextConsume(1);
-            if (retries == Integer.MAX_VALUE) {
-                // If a send-back meets the killed node, the client itself picks a delay by this count: 10 s to 2 h.
-                messages.get(0).setReconsumeTimes(0);
-            }
             return handler.test(group, new String(messages.get(0).getBody(), UTF_8))
                     ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS
                     : ConsumeConcurrentlyStatus.RECONSUME_LATER;
@@ -101,11 +95,8 @@ final class RetryingConsumers implements AutoCloseable {
     private void grpc() throws ClientException {
         SimpleConsumer consumer = Fixture.PROVIDER
                 .newSimpleConsumerBuilder()
-                .setClientConfiguration(ClientConfiguration.newBuilder()
-                        .setEndpoints(broker.values("grpc").get(0))
-                        .enableSsl(false)
-                        .setRequestTimeout(Duration.ofSeconds(30))
-                        .build())
+                .setClientConfiguration(
+                        ClientSettings.grpc(broker.values("grpc").get(0)).build())
                 .setConsumerGroup("grpc")
                 .setAwaitDuration(Duration.ofSeconds(1))
                 .setSubscriptionExpressions(Map.of(TOPIC, FilterExpression.SUB_ALL))

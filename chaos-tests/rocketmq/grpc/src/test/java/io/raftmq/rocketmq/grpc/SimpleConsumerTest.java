@@ -27,7 +27,7 @@ class SimpleConsumerTest {
     @Test
     void aMessageReturnsWhenItsInvisibleTimeEndsWhateverTheRetryPolicy() throws Exception {
         admin().alterGroup(fixture.group, GroupSettings.unchanged().withRetry(RetryPolicy.fixed(LONG)));
-        SimpleConsumer consumer = fixture.partitionsWithFixedLeaders(2).simple();
+        SimpleConsumer consumer = fixture.partitions(2).simple();
         fixture.producer().send(fixture.message("again").build());
 
         MessageView first = receive(consumer, 1, Duration.ofSeconds(1)).get(0);
@@ -46,7 +46,7 @@ class SimpleConsumerTest {
 
     @Test
     void aNewGroupReadsAYoungTopicFromItsStartAndGetsWhatPassesItsFilter() throws Exception {
-        Producer producer = fixture.partitionsWithFixedLeaders(1).producer();
+        Producer producer = fixture.partitions(1).producer();
         producer.send(fixture.message("old").setTag("a").addProperty("n", "9").build());
         SimpleConsumer byTag = fixture.simple(fixture.group, fixture.topic, new FilterExpression("a||c"));
         SimpleConsumer bySql = fixture.simple(
@@ -64,7 +64,7 @@ class SimpleConsumerTest {
 
     @Test
     void aMessageGroupArrivesAsABatchInOrder() throws Exception {
-        Producer producer = fixture.partitionsWithFixedLeaders(1).producer();
+        Producer producer = fixture.partitions(1).producer();
         List<String> sent = List.of("created", "paid", "shipped");
         for (String body : sent) {
             producer.send(fixture.message(body).setMessageGroup("order").build());
@@ -75,8 +75,7 @@ class SimpleConsumerTest {
 
     @Test
     void aTopicAddedAtRunTimeMissesNothingBesideAnotherFilter() throws Exception {
-        SimpleConsumer old =
-                fixture.partitionsWithFixedLeaders(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
+        SimpleConsumer old = fixture.partitions(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
         SimpleConsumer adding = fixture.simple(fixture.group, fixture.topic + "_first", FilterExpression.SUB_ALL);
         adding.subscribe(fixture.topic, new FilterExpression("n > 4.0", FilterExpressionType.SQL92));
         adding.unsubscribe(fixture.topic + "_first");
@@ -99,8 +98,7 @@ class SimpleConsumerTest {
 
     @Test
     void membersWithDifferentFiltersGetTheirOwnMessages() throws Exception {
-        SimpleConsumer old =
-                fixture.partitionsWithFixedLeaders(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
+        SimpleConsumer old = fixture.partitions(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
         assertThat(old.receive(1, LONG)).isEmpty();
         SimpleConsumer changed = fixture.simple(fixture.group, fixture.topic, new FilterExpression("b"));
 

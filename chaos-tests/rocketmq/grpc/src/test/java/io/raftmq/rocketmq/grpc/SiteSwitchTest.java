@@ -17,13 +17,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Switches to the standby site and back under load. See docs/testing-sites.md. */
-@Tag("faults")
 @Isolated
 class SiteSwitchTest {
     private static final int NODES_PER_SITE = Integer.getInteger("chaos.site.nodes", 2);
@@ -34,8 +32,7 @@ class SiteSwitchTest {
     @Timeout(900)
     void aSwitchAndBackLosesAndMisordersNothing() throws Exception {
         SwitchLedger ledger = new SwitchLedger();
-        try (Broker broker = Broker.startSites(
-                        "switch", NODES_PER_SITE, NODES_PER_SITE, "disk.trim.percent=100", "disk.refuse.percent=100");
+        try (Broker broker = Broker.startSites("switch", NODES_PER_SITE, NODES_PER_SITE);
                 RaftMqClient client = RaftMqClient.connect(broker.bootstrap());
                 SwitchTraffic traffic = new SwitchTraffic(ledger)) {
             Admin admin = client.admin();

@@ -4,19 +4,15 @@ import static io.raftmq.rocketmq.grpc.Fixture.PROVIDER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftmq.client.ConsumeResult;
-import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.RaftMqException;
 import io.raftmq.client.StartFrom;
 import io.raftmq.rocketmq.Broker;
 import io.raftmq.rocketmq.Loops;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
@@ -32,7 +28,6 @@ final class SwitchTraffic implements AutoCloseable {
     static final String TOPIC = "orders";
 
     private static final int PAUSE_MS = 100;
-    private static final int TIMEOUT_MS = 30_000;
     private static final String NATIVE_FIFO = "native-fifo";
     private static final String GRPC_FIFO = "grpc-fifo";
     private static final String SELECTOR = "classic-selector";
@@ -55,17 +50,14 @@ final class SwitchTraffic implements AutoCloseable {
         startNative(client);
     }
 
-    /** Throws if a native send has failed. */
+    /** Throws if a send has failed. */
     void stopSending() throws Exception {
         sends.close();
     }
 
     private void startGrpc(Broker broker) throws Exception {
-        var configuration = ClientConfiguration.newBuilder()
-                .setEndpoints(String.join(";", broker.values("grpc")))
-                .enableSsl(false)
-                .setRequestTimeout(Duration.ofMillis(TIMEOUT_MS))
-                .build();
+        var configuration =
+                ClientSettings.grpc(String.join(";", broker.values("grpc"))).build();
         Consumer<String> listener = ledger.addGroup("grpc", NATIVE_FIFO, GRPC_FIFO);
         clients.add(PROVIDER.newPushConsumerBuilder()
                 .setClientConfiguration(configuration)
@@ -111,8 +103,7 @@ final class SwitchTraffic implements AutoCloseable {
         });
         DefaultMQProducer producer = new DefaultMQProducer("switch_producers");
         for (var client : List.of(concurrent, orderly, producer)) {
-            client.setNamesrvAddr(broker.nameServers());
-            client.setMqClientApiTimeout(TIMEOUT_MS);
+            ClientSettings.configure(client, broker.nameServers());
             client.setPollNameServerInterval(1_000);
             client.setHeartbeatBrokerInterval(3_000);
         }
@@ -145,8 +136,7 @@ final class SwitchTraffic implements AutoCloseable {
                 });
         clients.add(consumer);
         consumer.start();
-        var producer = client.producer(
-                ProducerOptions.builder().deliveryTimeout(Duration.ofMinutes(2)).build());
+        var producer = client.producer();
         clients.add(producer);
         keepSending(
                 "native",
@@ -164,16 +154,8 @@ final class SwitchTraffic implements AutoCloseable {
         ledger.addStream(stream);
         sends.add(PAUSE_MS, count -> {
             String body = stream + ":" + count;
-            try {
-                sender.send(body.getBytes(UTF_8));
-                ledger.acknowledged(stream, body);
-            } catch (Exception e) {
-                if (e instanceof RaftMqException) {
-                    throw e;
-                }
-                // On a saturated machine an election can outlast the attempts of RocketMQ's clients.
-                System.out.println("send " + body + " failed: " + e);
-            }
+            sender.send(body.getBytes(UTF_8));
+            ledger.acknowledged(stream, body);
         });
     }
 
