@@ -42,6 +42,9 @@ final class BrokerClassLoader extends ClassLoader {
     BrokerClassLoader() throws IOException {
         // Only SHARED is delegated to this parent. Log4j follows it to find the application's logger context.
         super("raftmq-embedded", Broker.class.getClassLoader());
+        // An application's tests run with -ea, and should get the broker as in production. -ea:io.raftmq... still
+        // applies.
+        setDefaultAssertionStatus(false);
         InputStream archive = BrokerClassLoader.class.getResourceAsStream(ARCHIVE);
         if (archive == null) {
             throw new IOException(ARCHIVE + " is missing from raftmq-embedded; use the jar that mvn package builds");

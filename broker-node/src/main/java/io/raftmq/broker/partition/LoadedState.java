@@ -12,6 +12,7 @@ import io.raftmq.broker.partition.state.Changes;
 import io.raftmq.broker.partition.state.Checkpoints;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
+import io.raftmq.broker.partition.state.StateInvariants;
 import io.raftmq.broker.partition.state.StateLoader;
 import io.raftmq.broker.partition.state.StatePersister;
 import io.raftmq.store.StateReader;
@@ -63,5 +64,6 @@ final class LoadedState {
         }
         entry.end();
         persister.head(state.head);
+        StateInvariants.check(state);
     }
 }

@@ -27,9 +27,11 @@ import java.util.Set;
  */
 public final class RaftStore implements AutoCloseable {
     private final GroupHost host;
+    private final FaultHandler faults;
 
-    private RaftStore(GroupHost host) {
+    private RaftStore(GroupHost host, FaultHandler faults) {
         this.host = host;
+        this.faults = faults;
     }
 
     /**
@@ -46,7 +48,12 @@ public final class RaftStore implements AutoCloseable {
      */
     public static RaftStore open(RaftStoreOptions options, EventLoops loops, FaultHandler faults) {
         JraftHooks.verify();
-        return new RaftStore(GroupHost.open(options, loops, faults));
+        return new RaftStore(GroupHost.open(options, loops, faults), faults);
+    }
+
+    /** The handler that the store was opened with. */
+    public FaultHandler faults() {
+        return faults;
     }
 
     /**

@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,7 @@ public final class Groups {
         long ordinal;
 
         long usedMs;
+        long checks;
 
         Slot(ConsumerGroup group) {
             this.group = group;
@@ -45,6 +49,9 @@ public final class Groups {
     /** The entry with which the view deleted each group. */
     private final Map<Integer, Long> deleted = new LinkedHashMap<>();
 
+    /** The applied groups that may have changed since {@link StateInvariants} last saw them; null if it does not run. */
+    private final @Nullable Set<Slot> unchecked;
+
     final SpillRows spillRows;
     private @Nullable DormancyReplay replay;
     private int size;
@@ -55,6 +62,7 @@ public final class Groups {
     Groups(StateOverlay state, DormantGroups dormant, PartitionHead head) {
         spillRows = new SpillRows(state);
         applied = null;
+        unchecked = StateInvariants.ENABLED ? new LinkedHashSet<>() : null;
         this.dormant = dormant;
         appliedHead = head;
         size = dormant.size();
@@ -64,6 +72,7 @@ public final class Groups {
     Groups(Groups applied, StateOverlay state) {
         spillRows = new SpillRows(state);
         this.applied = applied;
+        unchecked = null;
         dormant = applied.dormant;
         appliedHead = applied.appliedHead;
         size = applied.size;
@@ -155,6 +164,9 @@ public final class Groups {
 
     /** The groups held here: the resident ones, or those a leader has copied. */
     public Collection<ConsumerGroup> held() {
+        if (unchecked != null) {
+            unchecked.addAll(byNumber.values());
+        }
         return byNumber.values().stream().map(slot -> slot.group).toList();
     }
 
@@ -269,17 +281,33 @@ public final class Groups {
     void put(ConsumerGroup group) {
         group.spilled().attach(spillRows);
         Slot slot = new Slot(group);
-        slot.ordinal = ordinal;
+        touched(slot);
         byNumber.put(group.number(), slot);
         byName.put(group.name(), slot);
     }
 
     void unload(ConsumerGroup group) {
-        byNumber.remove(group.number());
+        Slot slot = byNumber.remove(group.number());
+        if (unchecked != null) {
+            unchecked.remove(slot);
+        }
         byName.remove(group.name());
     }
 
+    /** Passes each resident group that was handed out since the last call, with the number of times it was passed before. */
+    void takeUnchecked(ObjLongConsumer<ConsumerGroup> check) {
+        if (unchecked != null && !unchecked.isEmpty()) {
+            for (Iterator<Slot> slots = unchecked.iterator(); slots.hasNext(); slots.remove()) {
+                Slot slot = slots.next();
+                check.accept(slot.group, slot.checks++);
+            }
+        }
+    }
+
     private ConsumerGroup touched(Slot slot) {
+        if (unchecked != null) {
+            unchecked.add(slot);
+        }
         slot.ordinal = ordinal;
         return slot.group;
     }

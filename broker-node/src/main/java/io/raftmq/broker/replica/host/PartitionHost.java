@@ -264,6 +264,11 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         }
     }
 
+    @Override
+    public void assertionFailed(GroupId id, AssertionError error) {
+        store.faults().fatal("group " + id + ": " + error.getMessage(), error);
+    }
+
     private void stop(GroupId id) {
         due.mark(id);
         replicas.stop(id);

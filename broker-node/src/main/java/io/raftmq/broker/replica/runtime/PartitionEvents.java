@@ -14,4 +14,9 @@ public interface PartitionEvents {
     default void failed(GroupId id, String why) {
         quarantined(id, why);
     }
+
+    /** It stops because an assertion failed. Only tests enable those, and a restart of the replica must not hide the failure from them. */
+    default void assertionFailed(GroupId id, AssertionError error) {
+        throw error;
+    }
 }

@@ -144,7 +144,7 @@ final class PartitionReplica {
                 }
             }
             machine.answerSettled();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | AssertionError e) {
             batch.close();
             throw e;
         }
@@ -320,6 +320,13 @@ final class PartitionReplica {
         }
         try {
             step.run();
+        } catch (AssertionError e) {
+            LOG.error("group {}: cannot {}", id, what, e);
+            try {
+                events.assertionFailed(id, e);
+            } finally {
+                end();
+            }
         } catch (RuntimeException e) {
             LOG.error("group {}: cannot {}", id, what, e);
             try {

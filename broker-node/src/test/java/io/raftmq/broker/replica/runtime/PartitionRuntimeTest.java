@@ -10,6 +10,8 @@ import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.broker.partition.HeldBatches;
 import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.format.EntryBuilder;
+import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
@@ -28,11 +30,13 @@ import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.model.LeaderHeard;
 import io.raftmq.meta.record.FeatureLevel;
+import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +60,7 @@ class PartitionRuntimeTest {
     /** Where the monotonic clock stands still; 0 if it runs. */
     private volatile long stoppedNanos;
 
+    private volatile AssertionError failedAssertion;
     private PartitionRuntime runtime;
     private FakeGroup group;
     private WireServer server;
@@ -88,6 +93,11 @@ class PartitionRuntimeTest {
         runtime = new PartitionRuntime(new GroupId(1, 0), services, new PartitionEvents() {
             @Override
             public void changed(GroupId id) {}
+
+            @Override
+            public void assertionFailed(GroupId id, AssertionError error) {
+                failedAssertion = error;
+            }
 
             @Override
             public void quarantined(GroupId id, String why) {
@@ -128,6 +138,17 @@ class PartitionRuntimeTest {
         group.membership = voting;
         runtime.onLeaderLost();
         assertThat(runtime.leaderHeard()).isNull();
+    }
+
+    @Test
+    void aViolatedInvariantReachesTheHost() throws Exception {
+        EntryBuilder entry = new EntryBuilder(0, 0, 0);
+        entry.add(new PartitionRecord.Trim(5, 0, 0));
+        runtime.onCommitted(List.of(new CommittedEntry(1, 1, entry.build(), null)));
+
+        await(() -> failedAssertion != null);
+        assertThat(failedAssertion).hasMessageContaining("log start: 5");
+        assertThat(group.state().appliedIndex()).isZero();
     }
 
     @Test

@@ -81,6 +81,10 @@ public final class OutstandingTable {
         return leasedMessages;
     }
 
+    int waitingRuns() {
+        return waiting.size();
+    }
+
     public int leasedRuns() {
         return leased.size();
     }

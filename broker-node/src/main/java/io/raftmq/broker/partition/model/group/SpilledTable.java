@@ -220,6 +220,10 @@ public final class SpilledTable {
         return new LaneFilter(() -> store().lanes(id));
     }
 
+    long lowest() {
+        return lowest;
+    }
+
     SpillId id() {
         return id;
     }
