@@ -1,16 +1,22 @@
 package io.raftmq.broker.partition.state;
 
+import io.raftmq.broker.partition.format.ClaimRecord;
 import io.raftmq.broker.partition.format.DeadLetterRecord;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Letter;
 import io.raftmq.broker.partition.format.DedupeRecord;
 import io.raftmq.broker.partition.format.GenerationRecord;
 import io.raftmq.broker.partition.format.HeldRecord;
+import io.raftmq.broker.partition.format.LaneRecord;
+import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.ModeRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.StoreBatch;
 import io.raftmq.broker.partition.format.RestoreRecord;
+import io.raftmq.broker.partition.format.SpillRecord;
 import io.raftmq.broker.partition.format.StoryRecord;
 import io.raftmq.broker.partition.format.TakeoverRecord;
+import io.raftmq.broker.partition.format.TakeoverRecord.Adopt;
+import io.raftmq.broker.partition.format.TierRecord;
 import io.raftmq.broker.partition.format.TransactionRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.ProducerState;
@@ -43,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replays the records that follow a lost entry. They were decided on a state that is not known, so their offsets, held ids and group numbers
  * may mean something else here. Every message is stored; a record that could make a group miss one is limited or left out. Among those are
- * all leases, acks, claims, dead letters and trims, so messages may be delivered again.
+ * all leases, acks, claims and trims, and most dead letters, so messages may be delivered again.
  */
 public final class ReplayAfterGap {
     /**
@@ -53,6 +59,47 @@ public final class ReplayAfterGap {
     public static final String LOST_GROUPS = "raftmq-lost-offsets";
 
     private static final int UNKNOWN_GROUP = 0;
+
+    /** The types that are always left out. A type that is neither here nor has a rule below fails the recovery. */
+    private static final Set<Class<? extends PartitionRecord>> DROPPED = Set.of(
+            // Without these, messages may be repeated.
+            PartitionRecord.Lease.class,
+            PartitionRecord.SkipLeases.class,
+            PartitionRecord.Ack.class,
+            PartitionRecord.Fail.class,
+            PartitionRecord.ChangeVisibility.class,
+            LaneRecord.Advance.class,
+            LaneRecord.Expire.class,
+            LedgerRecord.Dismiss.class,
+            LedgerRecord.Mark.class,
+            StoryRecord.NameMember.class,
+            ClaimRecord.PutClaim.class,
+            ClaimRecord.PackClaim.class,
+            ClaimRecord.DropClaims.class,
+            GenerationRecord.CompleteClaim.class,
+            GenerationRecord.PutRetryKeys.class,
+            // Without these, data stays longer.
+            PartitionRecord.Trim.class,
+            PartitionRecord.CutBatch.class,
+            LedgerRecord.TrimForSpace.class,
+            DeadLetterRecord.Keep.class,
+            DeadLetterRecord.Drop.class,
+            HeldRecord.DropBodies.class,
+            PartitionRecord.ForgetProducers.class,
+            ModeRecord.ForgetMembers.class,
+            TransactionRecord.ForgetDecisions.class,
+            GenerationRecord.RotateKeys.class,
+            // A leader writes these again where they are needed.
+            PartitionRecord.EvictGroup.class,
+            PartitionRecord.Seal.class,
+            LedgerRecord.StartLedgers.class,
+            SpillRecord.Spill.class,
+            SpillRecord.SpillTails.class,
+            SpillRecord.ReleaseDiscarded.class,
+            TierRecord.Archived.class,
+            TierRecord.KeepLocalFrom.class,
+            TierRecord.DropChunks.class,
+            TransactionRecord.CheckTransactions.class);
 
     private final PartitionState state;
 
@@ -75,6 +122,12 @@ public final class ReplayAfterGap {
     private final Map<Integer, Long> certainLetters = new HashMap<>();
 
     private final Set<List<Long>> resent = new HashSet<>();
+
+    /** By this state's group number: the first message whose dead letter or retry was left out. No commit may pass it. */
+    private final Map<Integer, Long> firstOwed = new HashMap<>();
+
+    /** The group number and offset of each enclosed message that awaits its adoption. */
+    private final Set<List<Long>> enclosed = new HashSet<>();
 
     private final List<OffsetRange> lostOffsets = new ArrayList<>();
     private int justOpened = UNKNOWN_GROUP;
@@ -132,6 +185,16 @@ public final class ReplayAfterGap {
     }
 
     public void apply(PartitionRecord record, At at, Changes changes) {
+        if (DROPPED.contains(record.getClass())) {
+            return;
+        } else if (record instanceof TakeoverRecord.Enclose r) {
+            // The Adopt that follows names the same place, and pins it.
+            enclosed.add(List.of((long) group(r.group()), r.offset()));
+            return;
+        } else if (record instanceof Adopt r) {
+            adopt(r, at, changes);
+            return;
+        }
         if (record instanceof StoreBatch r) {
             closeSequence(r.header(), at, changes);
         } else if (record instanceof DedupeRecord.StoreKeyed r) {
@@ -178,7 +241,10 @@ public final class ReplayAfterGap {
         boolean independent = record instanceof StoreBatch
                 || record instanceof DedupeRecord.SkipKeyed
                 || record instanceof HeldRecord.Carry
-                || record instanceof RestoreRecord
+                || record instanceof RestoreRecord.PauseDeadlines
+                || record instanceof RestoreRecord.ResumeDeadlines
+                || record instanceof RestoreRecord.RewindClassic
+                || record instanceof RestoreRecord.ReuseOffsets
                 || record instanceof PartitionRecord.PackKeys
                 || record instanceof PartitionRecord.SkipNumbers
                 || record instanceof PartitionRecord.ForgetAllProducers;
@@ -273,25 +339,33 @@ public final class ReplayAfterGap {
             return new PartitionRecord.DeleteGroup(Objects.requireNonNullElse(groups.remove(r.group()), UNKNOWN_GROUP));
         } else if (record instanceof PartitionRecord.CommitOffset r) {
             CommittedOffset was = r.committed();
+            int group = group(r.group());
+            long offset = Math.min(limited(was.offset()), Math.max(state.head.logStart(), firstOwed(group)));
             return new PartitionRecord.CommitOffset(
-                    group(r.group()),
-                    new CommittedOffset(limited(was.offset()), was.epoch(), was.resets(), was.metadata()));
+                    group, new CommittedOffset(offset, was.epoch(), was.resets(), was.metadata()));
         } else if (record instanceof TakeoverRecord.ToLeases r) {
             return new TakeoverRecord.ToLeases(group(r.group()));
         } else if (record instanceof TakeoverRecord.ToOffsets r) {
-            return new TakeoverRecord.ToOffsets(group(r.group()));
+            ConsumerGroup group = find(group(r.group()));
+            return group == null || isOwedBehindCursor(group) ? null : new TakeoverRecord.ToOffsets(group.number());
         } else if (record instanceof ModeRecord.Acquire r) {
             return new ModeRecord.Acquire(group(r.group()), r.epoch());
-        } else if (record instanceof ModeRecord.PutMember r && group(r.group()) != UNKNOWN_GROUP) {
+        } else if (record instanceof ModeRecord.PutMember r) {
             MemberOffset was = r.offset();
-            return new ModeRecord.PutMember(
-                    group(r.group()),
-                    r.member(),
-                    new MemberOffset(limited(was.offset()), was.resets(), was.lastMs(), was.metadata()));
-        } else if (record instanceof ModeRecord.ResetMembers r && group(r.group()) != UNKNOWN_GROUP) {
-            return new ModeRecord.ResetMembers(group(r.group()), limited(r.offset()));
-        } else if (record instanceof ModeRecord.PutGroup r && !DeadLetterNames.isReader(r.name())) {
-            return new ModeRecord.PutGroup(r.name(), r.version(), limited(r.picture()));
+            return group(r.group()) == UNKNOWN_GROUP
+                    ? null
+                    : new ModeRecord.PutMember(
+                            group(r.group()),
+                            r.member(),
+                            new MemberOffset(limited(was.offset()), was.resets(), was.lastMs(), was.metadata()));
+        } else if (record instanceof ModeRecord.ResetMembers r) {
+            return group(r.group()) == UNKNOWN_GROUP
+                    ? null
+                    : new ModeRecord.ResetMembers(group(r.group()), limited(r.offset()));
+        } else if (record instanceof ModeRecord.PutGroup r) {
+            return DeadLetterNames.isReader(r.name())
+                    ? null
+                    : new ModeRecord.PutGroup(r.name(), r.version(), limited(r.picture()));
         }
         return ofRedeliveries(record);
     }
@@ -303,20 +377,81 @@ public final class ReplayAfterGap {
                     .filter(letter -> isFinished(r.group(), letter.offset()) && take(r.group(), letter))
                     .toList();
             return letters.isEmpty() ? null : new DeadLetterRecord.Resend(r.group(), letters);
-        } else if (record instanceof StoryRecord.Redeliver r && isFinished(r.group(), r.offset())) {
+        } else if (record instanceof StoryRecord.Redeliver r) {
             Letter letter = r.letter();
-            return (letter == null ? r.offset() >= state.head.logStart() : take(r.group(), letter)) ? r : null;
+            int group = group(r.group());
+            boolean needed = isFinished(group, r.offset())
+                    && (letter == null ? r.offset() >= state.head.logStart() : take(r.group(), letter));
+            return needed ? new StoryRecord.Redeliver(group, r.id(), r.offset(), letter) : null;
+        } else if (record instanceof DeadLetterRecord.Bury r) {
+            r.deaths()
+                    .forEach(death ->
+                            firstOwed.merge(group(r.group()), death.kept().first(), Math::min));
+            return null;
         }
-        return null;
+        throw PartitionState.noReplayFor(record);
+    }
+
+    /** The position in the retry or dead-letter topic is in another partition, and stays past the copy. So nobody adopts it again. */
+    private void adopt(Adopt record, At at, Changes changes) {
+        int number = group(record.group());
+        ConsumerGroup group = find(number);
+        if (group == null) {
+            return;
+        }
+        long offset = record.place().first();
+        long start = state.head.logStart();
+        if (state.positionOf(group) < 0) {
+            state.apply(
+                    new PartitionRecord.CommitOffset(
+                            number, group.committedOrNothing().at(start)),
+                    at,
+                    changes);
+        }
+        if (enclosed.remove(List.of((long) number, offset)) && offset >= start && offset < state.head.endOffset()) {
+            // The trim was left out, so a retry reads the queue. The offset may be borrowed from another message.
+            state.apply(new Adopt(number, record.id(), record.place(), record.attempts(), true), at, changes);
+            if (record.dead()) {
+                return;
+            }
+        }
+        if (hasPassed(Objects.requireNonNull(find(number)), offset)) {
+            state.apply(new Adopt(number, record.id(), record.place(), record.attempts(), record.dead()), at, changes);
+            return;
+        }
+        firstOwed.merge(number, offset, Math::min);
+        if (offset < start) {
+            // It replaces an enclosed message whose ack was left out.
+            state.apply(new DeadLetterRecord.Keep(number, List.of(record.place())), at, changes);
+        }
+    }
+
+    private long firstOwed(int group) {
+        return firstOwed.getOrDefault(group, Long.MAX_VALUE);
+    }
+
+    private boolean isOwedBehindCursor(ConsumerGroup group) {
+        long first = firstOwed(group.number());
+        return first < group.cursor()
+                && !group.outstanding().within(first, group.cursor(), 1).isEmpty();
     }
 
     private boolean isFinished(int number, long offset) {
-        ConsumerGroup group =
-                certainLetters.containsKey(number) ? state.groups.find(number, state.head.logStart()) : null;
-        return group != null
-                && group.cursor() != ConsumerGroup.NOT_STARTED
-                && reached.test(group, offset)
-                && group.outstanding().within(offset, offset + 1).isEmpty();
+        ConsumerGroup group = find(number);
+        return group != null && group.cursor() != ConsumerGroup.NOT_STARTED && hasPassed(group, offset);
+    }
+
+    /** Whether the group would not get the message again. */
+    private boolean hasPassed(ConsumerGroup group, long offset) {
+        boolean behind = offset < state.head.logStart()
+                || (group.cursor() == ConsumerGroup.NOT_STARTED
+                        ? offset < group.committedOrNothing().offset()
+                        : reached.test(group, offset));
+        return behind && group.outstanding().within(offset, offset + 1).isEmpty();
+    }
+
+    private @Nullable ConsumerGroup find(int number) {
+        return state.groups.find(number, state.head.logStart());
     }
 
     private boolean take(int group, Letter letter) {

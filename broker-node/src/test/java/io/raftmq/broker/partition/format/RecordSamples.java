@@ -50,7 +50,7 @@ public final class RecordSamples {
     private static final CheckedBatch BATCH = TestBatches.keyed(7, 2, "a", "b", "c");
 
     /** Never change a sample that a release has pinned. A new record type needs a new sample. */
-    private static final List<PartitionRecord> RECORDS = List.of(
+    public static final List<PartitionRecord> RECORDS = List.of(
             new PartitionRecord.StoreBatch(BATCH.header(), BATCH.traits(), BATCH.index()),
             new PartitionRecord.OpenGroup("größe"),
             new PartitionRecord.StartShared(3, 1L << 40),
