@@ -21,6 +21,15 @@ public interface RaftGroup {
     /** True between {@link GroupListener#onLeaderStart} and {@link GroupListener#onLeaderStop}. */
     boolean isLeader();
 
+    /**
+     * For a leader, before it serves requests: another may have been elected while this process was paused.
+     *
+     * @param askAgain after {@link LeaderStatus#CONFIRMING} runs once, on any thread, when the status may have changed
+     */
+    default LeaderStatus leaderStatus(Runnable askAgain) {
+        return LeaderStatus.CONFIRMED;
+    }
+
     /** The leader this replica knows of. */
     Optional<PeerAddress> leader();
 

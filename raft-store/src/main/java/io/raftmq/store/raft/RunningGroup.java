@@ -16,6 +16,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupListener;
 import io.raftmq.store.GroupOptions;
 import io.raftmq.store.GroupState;
+import io.raftmq.store.LeaderStatus;
 import io.raftmq.store.LentPayload;
 import io.raftmq.store.LogSlice;
 import io.raftmq.store.Membership;
@@ -252,6 +253,11 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     @Override
     public boolean isLeader() {
         return leadership.leads();
+    }
+
+    @Override
+    public LeaderStatus leaderStatus(Runnable askAgain) {
+        return nodeOptions.leaderStatus(askAgain);
     }
 
     @Override

@@ -11,8 +11,10 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
+import io.raftmq.store.LeaderStatus;
 import io.raftmq.store.transport.liveness.FirableTimers;
 import io.raftmq.store.transport.liveness.ReplicaElections;
+import io.raftmq.store.transport.liveness.TermConfirmation;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -62,6 +64,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private final boolean quiet;
     private volatile @Nullable Node node;
     private volatile @Nullable ReplicaElections elections;
+    private volatile @Nullable TermConfirmation confirmation;
     private volatile @Nullable PeerId firstLeader;
     private volatile @Nullable Executor steps;
     private volatile LongPredicate remembers = index -> false;
@@ -242,7 +245,14 @@ public final class RaftNodeOptions extends NodeOptions {
         if (quiet) {
             FirableTimers.require(node.getNodeId().toString());
             elections = transport.direct(node, getInitialConf().getPeers(), firstLeader, goesFirst, this::showLeader);
+            confirmation = transport.confirmAfterPauses(node, elections, Objects.requireNonNull(replicators));
         }
+    }
+
+    /** See {@link io.raftmq.store.RaftGroup#leaderStatus}. */
+    public LeaderStatus leaderStatus(Runnable askAgain) {
+        TermConfirmation known = confirmation;
+        return known == null ? LeaderStatus.CONFIRMED : known.status(askAgain);
     }
 
     void showLeader(String follower) {

@@ -2,6 +2,7 @@ package io.raftmq.store.transport;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -12,6 +13,7 @@ import io.raftmq.store.transport.liveness.ElectionDirector;
 import io.raftmq.store.transport.liveness.NodeLiveness;
 import io.raftmq.store.transport.liveness.Overload;
 import io.raftmq.store.transport.liveness.ReplicaElections;
+import io.raftmq.store.transport.liveness.TermConfirmation;
 import io.raftmq.store.transport.liveness.TimeoutScale;
 import io.raftmq.store.transport.net.NodeAddress;
 import io.raftmq.store.transport.net.NodeNetwork;
@@ -161,11 +163,6 @@ public final class RaftTransport implements AutoCloseable {
         });
     }
 
-    /** For tests: as if this process had noticed that it was paused. */
-    void noticePause(long millis) {
-        elections.onBlackout(millis);
-    }
-
     /** Changes the rate limit for filling new replicas; 0 for none. */
     public void copyRate(long bytesPerSecond) {
         copyPace.rate(bytesPerSecond);
@@ -194,6 +191,11 @@ public final class RaftTransport implements AutoCloseable {
             boolean goesFirst,
             Consumer<String> showLeader) {
         return elections.add(node, voters, firstLeader, goesFirst, showLeader);
+    }
+
+    TermConfirmation confirmAfterPauses(Node node, ReplicaElections replica, ReplicatorGroup replicators) {
+        return elections.confirmAfterPauses(
+                node, replica, liveness::pauses, (voter, then) -> Heartbeats.checkTerm(replicators, voter, then));
     }
 
     void leaderWanted(ReplicaElections replica) {

@@ -90,22 +90,6 @@ class QuietGroupsTest {
         return (System.nanoTime() - began) / 1_000_000;
     }
 
-    @Test
-    void aLeaderWhoseProcessWasPausedStepsDown() throws Exception {
-        try (TestCluster cluster = new TestCluster(3, 1, options -> options)) {
-            String group = cluster.groups.get(0);
-            TestNode leader = cluster.awaitLeader(group, Duration.ofSeconds(20));
-            long term = termOf(leader, group);
-            leader.transport.noticePause(5_000);
-            Eventually.within(
-                    SOON,
-                    "a leader of a later term",
-                    () -> cluster.leader(group)
-                            .map(node -> termOf(node, group) > term)
-                            .orElse(false));
-        }
-    }
-
     /** JRaft's own leader consents when no heartbeat was due for a while; it would also answer with its own term. */
     @Test
     void aLeaderThatIsWellRefusesAPreVoteHoweverGoodTheCandidate() throws Exception {
@@ -144,10 +128,6 @@ class QuietGroupsTest {
                             .setGranted(false)
                             .build());
         }
-    }
-
-    private static long termOf(TestNode node, String group) {
-        return node.replica(group).machine().leaderTerm();
     }
 
     @Test

@@ -20,6 +20,7 @@ final class Mailbox {
 
     private final EventExecutor loop;
     private final LongSupplier nanos;
+    private final Runnable beforeRound;
     private final Runnable afterRound;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     /** True while a round is scheduled or runs; a closed mailbox, or one that is held, holds it, so that nothing runs. */
@@ -31,11 +32,13 @@ final class Mailbox {
      * A closed mailbox; tasks wait until {@link #open}.
      *
      * @param nanos a clock that only goes forward
+     * @param beforeRound run before the tasks of each round; it may hold the mailbox
      * @param afterRound run behind the tasks of each round
      */
-    Mailbox(EventExecutor loop, LongSupplier nanos, Runnable afterRound) {
+    Mailbox(EventExecutor loop, LongSupplier nanos, Runnable beforeRound, Runnable afterRound) {
         this.loop = loop;
         this.nanos = nanos;
+        this.beforeRound = beforeRound;
         this.afterRound = afterRound;
     }
 
@@ -54,6 +57,11 @@ final class Mailbox {
         done.whenComplete((result, failure) -> open(next));
     }
 
+    /** Lets no task run until {@link #open}. Only within a round. */
+    void hold() {
+        held = true;
+    }
+
     void submit(Runnable task) {
         tasks.add(task);
         schedule();
@@ -67,6 +75,9 @@ final class Mailbox {
 
     private void round() {
         try {
+            if (!held) {
+                beforeRound.run();
+            }
             runTasks();
             if (!held) {
                 afterRound.run();

@@ -57,7 +57,7 @@ final class PartitionReplica {
         this.status = status;
         this.notLeader = notLeader;
         loop = services.loops().placement().assign(id);
-        mailbox = new Mailbox(loop, services.monotonicNanos(), this::afterRound);
+        mailbox = new Mailbox(loop, services.monotonicNanos(), this::beforeRound, this::afterRound);
         alarm = new Alarm(loop, services.monotonicNanos(), () -> mailbox.submit(this::tryPolls));
         machine = new PartitionMachine(services.partitionLimits(), services.groupSettings(), services.featureLevel());
         polls = new ParkedPolls(services.limits().parkedPolls());
@@ -295,6 +295,18 @@ final class PartitionReplica {
         ended = true;
         stopLeading();
         alarm.cancel();
+    }
+
+    /** A leader that was paused may have been replaced. It would lease messages that its successor has given out. */
+    private void beforeRound() {
+        if (leading == null) {
+            return;
+        }
+        switch (leading.group().leaderStatus(() -> mailbox.open(() -> {}))) {
+            case CONFIRMED -> {}
+            case CONFIRMING -> mailbox.hold();
+            case ENDED -> stopLeading();
+        }
     }
 
     private void afterRound() {

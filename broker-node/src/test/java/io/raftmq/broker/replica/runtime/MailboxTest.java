@@ -21,7 +21,7 @@ class MailboxTest {
     /** What ran on the loop, in order. */
     private final List<String> ran = new ArrayList<>();
 
-    private final Mailbox mailbox = new Mailbox(loops.next(), nanos::get, () -> ran.add(ROUND_ENDS));
+    private final Mailbox mailbox = new Mailbox(loops.next(), nanos::get, () -> {}, () -> ran.add(ROUND_ENDS));
 
     @AfterEach
     void close() {

@@ -3,6 +3,7 @@ package io.raftmq.store.transport.liveness;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.store.LeaderStatus;
 import io.raftmq.store.transport.net.NodeAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings a node's health to all its groups at once: followers whose leader's node seems dead stand for election, one
- * after the other; leaders that lost their majority, or whose own process was paused, step down; groups without a leader
+ * after the other; leaders that lost their majority step down, and those that were paused ask a quorum; groups without a leader
  * are found by a sweep. One thread keeps time; the work, which waits for groups' locks and logs, runs elsewhere.
  */
 public final class ElectionDirector implements NodeLiveness.Listener, AutoCloseable {
@@ -53,6 +55,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     private final Consumer<NodeAddress> keepInTouch;
     private final Executor workers;
     private final Map<String, ReplicaElections> replicas = new ConcurrentHashMap<>();
+    private final Map<String, TermConfirmation> confirmations = new ConcurrentHashMap<>();
     private final Set<String> urgentGroups = ConcurrentHashMap.newKeySet();
     private final TimeoutScale scale;
     private final AtomicLong started = new AtomicLong();
@@ -122,6 +125,22 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         return replica;
     }
 
+    /**
+     * From now on an added replica has its term confirmed after each pause of this process.
+     *
+     * @param pauses counts those pauses
+     * @param heartbeat sends one to a voter, and passes on the response
+     */
+    public TermConfirmation confirmAfterPauses(
+            Node node,
+            ReplicaElections replica,
+            LongSupplier pauses,
+            BiConsumer<PeerId, Consumer<TermConfirmation.Verdict>> heartbeat) {
+        TermConfirmation confirmation = new TermConfirmation(node, replica, pauses, heartbeat, this);
+        confirmations.put(replica.group, confirmation);
+        return confirmation;
+    }
+
     /** Follows the number of replicas that were added and not removed. */
     public TimeoutScale timeoutScale() {
         return scale;
@@ -133,6 +152,10 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         ReplicaElections removed = replicas.remove(group);
         if (removed != null) {
             removed.stop();
+        }
+        TermConfirmation confirmation = confirmations.remove(group);
+        if (confirmation != null) {
+            confirmation.stop();
         }
     }
 
@@ -203,9 +226,18 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
 
     /** This process was paused: others may have been elected meanwhile. */
     @Override
-    public void onBlackout(long millis) {
-        log.warn("[{}] this process was paused for {} ms: stepping down as leader of its groups", self, millis);
-        replicas.values().forEach(replica -> onWorker(replica::stepDown));
+    public void onPause() {
+        after(
+                0,
+                () -> reviewSoon(replicas.values().stream()
+                        .filter(ReplicaElections::isLeader)
+                        .toList()));
+    }
+
+    /** Starts the confirmation of a leader's term if one is due, and returns whether one runs. */
+    private boolean awaitsConfirmation(ReplicaElections replica) {
+        TermConfirmation confirmation = confirmations.get(replica.group);
+        return confirmation != null && confirmation.status(() -> {}) == LeaderStatus.CONFIRMING;
     }
 
     private void sweep() {
@@ -229,7 +261,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     }
 
     private void review(ReplicaElections replica) {
-        if (replica.isStopped() || !replica.beginReview()) {
+        if (replica.isStopped() || awaitsConfirmation(replica) || !replica.beginReview()) {
             return;
         }
         try {
@@ -246,7 +278,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     }
 
     private void stepDownWithoutMajority(ReplicaElections replica) {
-        if (replica.isLeader() && !replica.hasMajority()) {
+        if (replica.isLeader() && !replica.hasMajority() && !awaitsConfirmation(replica)) {
             log.debug("[{}] {} lost its quorum: its leader steps down", self, replica.group);
             replica.stepDown();
         }
@@ -368,7 +400,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         }
     }
 
-    private void after(long millis, Runnable task) {
+    void after(long millis, Runnable task) {
         try {
             var unused = clock.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
@@ -376,7 +408,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         }
     }
 
-    private void onWorker(Runnable task) {
+    void onWorker(Runnable task) {
         try {
             workers.execute(() -> {
                 try {

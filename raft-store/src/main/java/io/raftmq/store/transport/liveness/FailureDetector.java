@@ -12,9 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * Judges peers by what is heard of them. Pure: time comes in as nanoseconds of one monotonic clock. Thread-safe; all
  * answers come from memory.
  *
- * <p>Its own blackouts count too: a process that was paused (SIGSTOP, a stalled virtual machine, a long collection) must
- * not believe what it knew before. When {@link #tick} comes late, every peer is suspect until it is heard again; when {@link
- * #judge} does, the one that it is late for.
+ * <p>It also notices that this process was paused (SIGSTOP, a stalled virtual machine, a long collection) for longer than a peer may be
+ * silent. That says nothing about the peers, so each gets the usual time again. If only {@link #judge} is late, its peer is suspect.
  */
 public final class FailureDetector {
     private static final long NANOS_A_MILLI = 1_000_000;
@@ -23,20 +22,21 @@ public final class FailureDetector {
     public record Change(NodeAddress peer, boolean suspect) {}
 
     private final long silenceNanos;
-    private final long blackoutNanos;
+    private final long unreadNanos;
     private final TimeoutScale scale;
     private final Map<NodeAddress, PeerHealth> peers = new ConcurrentHashMap<>();
-    private long lastTickNanos;
+    private volatile long lastTickNanos;
+    private volatile long pauses;
 
     /**
      * @param silenceNanos a peer not heard for longer is suspect
-     * @param blackoutNanos two ticks further apart mean that this process was paused
+     * @param unreadNanos a peer that is neither heard nor judged for longer is suspect
      * @param scale lengthens both
      */
-    public FailureDetector(long silenceNanos, long blackoutNanos, TimeoutScale scale, long nowNanos) {
+    public FailureDetector(long silenceNanos, long unreadNanos, TimeoutScale scale, long nowNanos) {
         this.scale = scale;
         this.silenceNanos = silenceNanos;
-        this.blackoutNanos = blackoutNanos;
+        this.unreadNanos = unreadNanos;
         this.lastTickNanos = nowNanos;
     }
 
@@ -86,19 +86,29 @@ public final class FailureDetector {
         }
     }
 
-    /** How long this process was paused if it is now {@code nowNanos}, before {@link #tick} is told; 0 if it was not. */
-    public synchronized long blackoutAt(long nowNanos) {
-        long gap = nowNanos - lastTickNanos;
-        return gap > scale.ofNanos(blackoutNanos) ? gap : 0;
+    /** How often this process has been paused. Whichever thread runs first after a pause notices it. */
+    public long pauses(long nowNanos) {
+        if (nowNanos - lastTickNanos > silenceNanos) {
+            noticePause(nowNanos);
+        }
+        return pauses;
     }
 
-    /** To be called regularly, to notice blackouts. */
+    private synchronized void noticePause(long nowNanos) {
+        if (nowNanos - lastTickNanos > scale.ofNanos(silenceNanos)) {
+            peers.values().forEach(health -> health.onResume(nowNanos));
+            pauses++; // first, for a thread that sees the new time and takes no lock
+            lastTickNanos = nowNanos;
+        }
+    }
+
+    /** To be called regularly: a gap between two calls is a pause. */
     public synchronized List<Change> tick(long nowNanos) {
-        boolean blackout = blackoutAt(nowNanos) > 0;
-        lastTickNanos = nowNanos;
+        noticePause(nowNanos);
+        lastTickNanos += Math.max(0, nowNanos - lastTickNanos);
         List<Change> changes = new ArrayList<>();
         peers.forEach((peer, health) -> {
-            if ((blackout || health.isUnread(nowNanos, scale.ofNanos(blackoutNanos))) && health.onBlackout()) {
+            if (health.isUnread(nowNanos, scale.ofNanos(unreadNanos)) && health.onUnread()) {
                 changes.add(new Change(peer, true));
             }
         });

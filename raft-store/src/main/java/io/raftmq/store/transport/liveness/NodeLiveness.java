@@ -29,9 +29,10 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     /** Added for a peer in the other site, to its allowed silence and to the timeouts of its connections. */
     private static final long OTHER_SITE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final long BLACKOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long UNREAD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long TICK_MILLIS = 50;
     private static final long LOGGED_SLACK_MILLIS = 1_000;
+    private static final long WARNED_PAUSE_MILLIS = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(NodeLiveness.class);
 
@@ -39,8 +40,8 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     public interface Listener {
         void onChange(NodeAddress peer, boolean suspect);
 
-        /** This process itself did nothing for so long; all peers are suspect until they are heard again. */
-        default void onBlackout(long millis) {}
+        /** This process was paused for so long that its peers may have suspected it. */
+        default void onPause() {}
     }
 
     private final NodeAddress self;
@@ -55,13 +56,14 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     // On that thread:
     private long tickedNanos = System.nanoTime();
     private boolean overloadLogged;
+    private long announcedPauses;
 
     /** Begins to judge, and to keep {@code overload} up to date. */
     public NodeLiveness(NodeAddress self, IntSupplier replicas, Overload overload) {
         this.self = self;
         this.overload = overload;
         TimeoutScale scale = new TimeoutScale(replicas, overload::detectionSlackNanos);
-        this.detector = new FailureDetector(SILENCE_NANOS, BLACKOUT_NANOS, scale, System.nanoTime());
+        this.detector = new FailureDetector(SILENCE_NANOS, UNREAD_NANOS, scale, System.nanoTime());
         this.thread = Executors.newSingleThreadScheduledExecutor(
                 new DefaultThreadFactory("raft-" + self.port() + "-liveness", true));
         this.ticking = thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -97,6 +99,11 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     /** Peers, and this process, may be silent for at least that much longer. */
     public void toleratePauses(long millis) {
         overload.tolerate(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    /** How often this process has been paused, including a pause that has ended just now. */
+    public long pauses() {
+        return detector.pauses(System.nanoTime());
     }
 
     /** What is known of this node's disk and its peers'. */
@@ -150,7 +157,9 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
 
     @Override
     public void onTurn(NodeAddress peer) {
-        tellSoon(detector.judge(peer, System.nanoTime(), distanceNanos(peer)));
+        long now = System.nanoTime();
+        detector.pauses(now); // before a pause can count as silence
+        tellSoon(detector.judge(peer, now, distanceNanos(peer)));
     }
 
     @Override
@@ -190,12 +199,20 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
 
     private void tick() {
         long now = System.nanoTime();
+        long gapMillis = TimeUnit.NANOSECONDS.toMillis(now - tickedNanos);
+        long pauses = detector.pauses(now); // before the pause adds slack, which the peers did not have
         adaptTimeouts(now);
-        long blackoutNanos = detector.blackoutAt(now);
-        if (blackoutNanos > 0) {
-            listeners.forEach(listener -> listener.onBlackout(TimeUnit.NANOSECONDS.toMillis(blackoutNanos)));
-        }
         tell(detector.tick(now));
+        if (pauses != announcedPauses) {
+            announcedPauses = pauses;
+            listeners.forEach(Listener::onPause);
+            String text = "[{}] this process was paused for {} ms: its leaders ask a quorum before they serve again";
+            if (gapMillis > WARNED_PAUSE_MILLIS) {
+                log.warn(text, self, gapMillis);
+            } else {
+                log.info(text, self, gapMillis);
+            }
+        }
         clockWarnings.check(clockOffsetMillis(), now).ifPresent(warning -> log.warn("[{}] {}", self, warning));
     }
 

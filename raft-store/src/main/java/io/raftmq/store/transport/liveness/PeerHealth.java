@@ -52,12 +52,18 @@ final class PeerHealth {
     }
 
     /** Whether nobody looked for so long what came from the peer. */
-    boolean isUnread(long nowNanos, long blackoutNanos) {
-        return nowNanos - lastTurnNanos > blackoutNanos && nowNanos - lastHeardNanos > blackoutNanos;
+    boolean isUnread(long nowNanos, long unreadNanos) {
+        return nowNanos - lastTurnNanos > unreadNanos && nowNanos - lastHeardNanos > unreadNanos;
     }
 
-    /** This node itself did nothing for a while: it knows nothing of the peer until it hears from it again. */
-    boolean onBlackout() {
+    /** This process was paused, so the peer's silence starts anew. A suspect stays one until it is heard. */
+    void onResume(long nowNanos) {
+        lastHeardNanos = nowNanos;
+        lastTurnNanos = nowNanos;
+    }
+
+    /** Nothing is known of the peer until it is heard again. */
+    boolean onUnread() {
         return become(true);
     }
 

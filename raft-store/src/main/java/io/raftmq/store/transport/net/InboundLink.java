@@ -33,9 +33,7 @@ public final class InboundLink implements FrameHandler.Owner {
     private final Outbox outbox;
     private final Channel channel;
     private final AtomicLong unansweredBytes = new AtomicLong();
-    private final long openedNanos = System.nanoTime();
-
-    private long lastHeardNanos = openedNanos;
+    private final Silence silence;
     private @Nullable FrameAssembler assembler;
     private @Nullable ScheduledFuture<?> ticker;
     private @Nullable NodeAddress peer;
@@ -48,6 +46,7 @@ public final class InboundLink implements FrameHandler.Owner {
         this.observer = observer;
         this.sink = sink;
         this.links = links;
+        this.silence = new Silence(settings.connectTimeout());
         this.outbox = new Outbox(settings.maxUnansweredBytes(), channel.eventLoop());
     }
 
@@ -180,7 +179,7 @@ public final class InboundLink implements FrameHandler.Owner {
 
     @Override
     public void onBytes() {
-        lastHeardNanos = System.nanoTime();
+        silence.heard();
         if (peer != null) {
             observer.onHeard(peer);
         }
@@ -193,10 +192,10 @@ public final class InboundLink implements FrameHandler.Owner {
 
     private void tick() {
         long slack = observer.slackNanos(peer);
-        long silence = System.nanoTime() - lastHeardNanos;
-        boolean greetedInTime = peer != null
-                || System.nanoTime() - openedNanos < settings.connectTimeout().toNanos() + slack;
-        if (!greetedInTime || silence > settings.deadAfter().toNanos() + slack) {
+        silence.check(System.nanoTime());
+        boolean greetedInTime =
+                peer != null || silence.openNanos() < settings.connectTimeout().toNanos() + slack;
+        if (!greetedInTime || silence.silentNanos() > settings.deadAfter().toNanos() + slack) {
             log.info("[{}] closing an idle connection from {}", settings.self(), this);
             Sockets.close(channel);
         }

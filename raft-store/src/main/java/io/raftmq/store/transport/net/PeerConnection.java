@@ -35,8 +35,7 @@ final class PeerConnection implements FrameHandler.Owner {
     private final NodeAddress peer;
     private final ConnectionSettings settings;
     private final Owner owner;
-    private final long startedNanos = System.nanoTime();
-    private long lastHeardNanos = startedNanos;
+    private final Silence silence;
     private @Nullable Channel channel;
     private @Nullable FrameAssembler assembler;
     private @Nullable String whyClosing;
@@ -48,6 +47,7 @@ final class PeerConnection implements FrameHandler.Owner {
         this.peer = peer;
         this.settings = settings;
         this.owner = owner;
+        this.silence = new Silence(settings.pingInterval());
     }
 
     @Override
@@ -119,7 +119,7 @@ final class PeerConnection implements FrameHandler.Owner {
 
     @Override
     public void onBytes() {
-        lastHeardNanos = System.nanoTime();
+        silence.heard();
         if (agreed) {
             owner.onHeard();
         }
@@ -134,15 +134,16 @@ final class PeerConnection implements FrameHandler.Owner {
 
     /** Pings, and closes when the handshake takes too long or nothing was heard for too long. */
     void tick(long nowNanos, long slackNanos) {
+        silence.check(nowNanos);
         Channel to = channel;
         if (to == null) {
             return;
         }
         if (!agreed) {
-            if (nowNanos - startedNanos > settings.connectTimeout().toNanos() + slackNanos) {
+            if (silence.openNanos() > settings.connectTimeout().toNanos() + slackNanos) {
                 close("the peer did not respond to the hello");
             }
-        } else if (nowNanos - lastHeardNanos > settings.deadAfter().toNanos() + slackNanos) {
+        } else if (silence.silentNanos() > settings.deadAfter().toNanos() + slackNanos) {
             close("nothing received for "
                     + settings.deadAfter().plusNanos(slackNanos).toMillis() + " ms");
         } else {

@@ -83,23 +83,23 @@ class FailureDetectorTest {
     @Test
     void aPeerThatIsHeardStaysHealthyWhileItsTurnWaitsInTheLoopsQueue() {
         detector.onUp(A, 0);
-        for (long now = 500; now <= 3_000; now += 500) {
+        for (long now = 400; now <= 3_000; now += 400) {
             detector.onHeard(A, now);
             assertThat(detector.tick(now + 1)).isEmpty();
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"500, 450, 1000", "1000, 900, 2000", "5000, 4500, 10000", "50000, 4500, 10000"})
-    void aNodeWithManyReplicasToleratesLongerSilencesAndPauses(int running, long silence, long pause) {
+    @CsvSource({"500, 450", "1000, 900", "5000, 4500", "50000, 4500"})
+    void aNodeWithManyReplicasToleratesLongerSilencesAndPauses(int running, long silence) {
         replicas = running;
         detector.onUp(A, 0);
         assertThat(judgeRegularly(0, silence)).isEmpty();
         assertThat(detector.judge(A, silence + 1)).containsExactly(new Change(A, true));
-        assertThat(detector.blackoutAt(pause)).isZero();
-        assertThat(detector.blackoutAt(pause + 1)).isPositive();
+        assertThat(detector.pauses(silence)).isZero();
+        assertThat(detector.pauses(silence + 1)).isOne();
 
-        detector.onHeard(A, pause);
+        detector.onHeard(A, silence + 1);
         assertThat(detector.onDown(A))
                 .as("a broken connection needs no timeout")
                 .containsExactly(new Change(A, true));
@@ -116,22 +116,26 @@ class FailureDetectorTest {
     }
 
     @Test
-    void believesNobodyAfterItsOwnBlackout() {
+    void afterItsOwnPauseAPeerHasTheUsualTimeToBeHeard() {
         detector.onUp(A, 0);
         detector.tick(100);
-        detector.onHeard(A, 1_150);
-        assertThat(detector.blackoutAt(1_101)).isEqualTo(1_001);
-        assertThat(detector.tick(1_101)).containsExactly(new Change(A, true));
-        assertThat(detector.blackoutAt(1_150)).isZero();
+
+        assertThat(detector.pauses(5_000)).isOne();
+        assertThat(detector.tick(5_001)).isEmpty();
+        assertThat(detector.pauses(5_002)).isOne();
+        assertThat(judgeRegularly(5_002, 5_450)).isEmpty();
+        assertThat(detector.judge(A, 5_451)).containsExactly(new Change(A, true));
     }
 
     @Test
     void aReaderThatWasHeldUpTakesNoPeerForSilentAndForgetsWhatItKnewAfterAWhile() {
         detector.onUp(A, 0);
-        assertThat(detector.tick(500)).isEmpty();
+        assertThat(detector.tick(400)).isEmpty();
+        assertThat(detector.tick(800)).isEmpty();
         assertThat(detector.tick(1_000)).isEmpty();
         assertThat(detector.onHeard(A, 1_000)).isEmpty();
         assertThat(detector.judge(A, 1_000)).isEmpty();
+        assertThat(detector.tick(1_450)).isEmpty();
         assertThat(detector.tick(1_900)).isEmpty();
         assertThat(detector.tick(2_001)).containsExactly(new Change(A, true));
         assertThat(detector.onHeard(A, 2_100)).containsExactly(new Change(A, false));
