@@ -87,6 +87,8 @@
     <!-- Test JVMs are short-lived and share the cores with the nodes that they start: the C2 JIT does not pay off.
          Without it the default code cache is only 48 MiB. -->
     <test.jvm.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m</test.jvm.jit>
+    <!-- Flags that only some platforms know. CI sets them. -->
+    <test.jvm.platform />
     <!-- Otherwise Surefire walks the stack for every line that a test logs. -->
     <surefire.stackTraceMaxFrames>0</surefire.stackTraceMaxFrames>
     <!-- Set by JaCoCo in the profile "coverage". -->
@@ -371,7 +373,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>@{jacoco.args} ${test.jvm.jit} ${test.jvm.flags} ${test.agent} -Dtest.fork=${surefire.forkNumber}</argLine>
+            <argLine>@{jacoco.args} ${test.jvm.jit} ${test.jvm.flags} ${test.jvm.platform} ${test.agent} -Dtest.fork=${surefire.forkNumber}</argLine>
             <environmentVariables>
               <TEST_RAFTMQ_FIXED_DISK>true</TEST_RAFTMQ_FIXED_DISK>
             </environmentVariables>
@@ -393,7 +395,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${test.jvm.jit} ${test.jvm.flags}</argLine>
+            <argLine>${test.jvm.jit} ${test.jvm.flags} ${test.jvm.platform}</argLine>
             <excludedGroups>${test.excluded}</excludedGroups>
             <reportsDirectory>${project.build.directory}/failsafe-reports/${test.job}</reportsDirectory>
             <summaryFile>${project.build.directory}/failsafe-reports/${test.job}/failsafe-summary.xml</summaryFile>

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -84,6 +85,7 @@ class CheckedProducerTest {
     }
 
     @Test
+    @Tag("cluster") // on virtual time: after a second the partition would count as stalled
     void halfMessagesGatherBehindOneInFlightAndOtherwiseTakeThePartitionsInTurn() {
         cluster.createTopic("wide", 4);
         TransactionProducer producer = client.transactionProducer(
@@ -94,13 +96,6 @@ class CheckedProducerTest {
                 .partition();
         assertThat(Stream.generate(begin).limit(4)).containsExactlyInAnyOrder(0, 1, 2, 3);
 
-        Await.until("six begin within a second", () -> checkGathering(begin));
-    }
-
-    /** False if the host was too slow to tell: after a second the partition counts as stalled, and the next takes over. */
-    private boolean checkGathering(Supplier<Integer> begin) {
-        var sentBefore = cluster.count(ApiKey.PRODUCE);
-        long began = System.nanoTime();
         CompletableFuture<Void> stored = new CompletableFuture<>();
         cluster.broker(1).script(frame -> frame.api() == ApiKey.PRODUCE ? new Fault.Hold(stored) : null);
         Queue<Integer> partitions = new ConcurrentLinkedQueue<>();
@@ -111,15 +106,11 @@ class CheckedProducerTest {
                     "it waits for its half message",
                     () -> Arrays.toString(thread.getStackTrace()).contains("CompletableFuture.waitingGet"));
         }
-        boolean stalled = Duration.ofNanos(System.nanoTime() - began).toSeconds() > 0;
         stored.complete(null);
+
         Await.until("all are stored", () -> partitions.size() == 6);
-        if (stalled) {
-            return false;
-        }
         assertThat(partitions).containsOnly(partitions.element());
-        assertThat(cluster.count(ApiKey.PRODUCE)).isEqualTo(sentBefore + 2);
-        return true;
+        assertThat(cluster.count(ApiKey.PRODUCE)).isEqualTo(4 + 2);
     }
 
     @Test

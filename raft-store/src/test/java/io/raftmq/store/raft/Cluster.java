@@ -21,8 +21,6 @@ import java.util.function.Function;
 /** Some nodes on loopback, in one process. */
 final class Cluster implements AutoCloseable {
     private static final int WINDOW = 400;
-    /** Keeps a stalled host from moving leaders. Not for nodes that open later: they would wait this long for an absent peer. */
-    private static final long PAUSE_TOLERANCE_MILLIS = 10_000;
 
     final List<StoreNode> nodes = new ArrayList<>();
     private final Path root;
@@ -30,7 +28,7 @@ final class Cluster implements AutoCloseable {
     Cluster(Path root, int size) {
         this.root = root;
         for (int i = 0; i < size; i++) {
-            addNode().store().toleratePauses(PAUSE_TOLERANCE_MILLIS);
+            addNode();
         }
     }
 

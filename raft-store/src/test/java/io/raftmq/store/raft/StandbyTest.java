@@ -10,10 +10,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One voter, and its learner in another site. */
+@Tag("cluster")
 class StandbyTest {
     private static final GroupId GROUP = new GroupId(70, 0);
     private static final CopyLag CURRENT = new CopyLag(0, 0, 0, true);

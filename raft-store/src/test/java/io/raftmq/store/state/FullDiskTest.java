@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a full disk does to the state: nothing is flushed until there is room, nothing is lost, and nothing ends of it. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 @Tag("cluster")
+@Tag("realtime")
 class FullDiskTest {
     private static final GroupId GROUP = new GroupId(3, 1);
     private static final long PLENTY = 1L << 40;

@@ -147,6 +147,7 @@ class QuietGroupsTest {
     }
 
     @Test
+    @Tag("realtime")
     void idleGroupsCostLittle() throws Exception {
         try (TestCluster cluster = new TestCluster(3, 64, options -> options)) {
             cluster.awaitLeaders(Duration.ofSeconds(30));

@@ -81,6 +81,7 @@ class ReplicationTest {
 
     @Test
     @Timeout(120)
+    @Tag("realtime")
     void onlyFollowersAllocateForAPayload() throws Exception {
         int entries = 100;
         byte[] payload = new byte[400 << 10];

@@ -66,6 +66,10 @@ final class HookInserter extends MethodVisitor {
     public void visitInsn(int opcode) {
         if (opcode == Opcodes.RETURN && is(THREAD, "exit")) {
             call(Threads.class, "afterExit", "()V");
+        } else if (opcode == Opcodes.IRETURN && is(THREAD, "isInterrupted")) {
+            super.visitVarInsn(Opcodes.ALOAD, 0);
+            call(Threads.class, "hasPendingInterrupt", "(Ljava/lang/Thread;)Z");
+            super.visitInsn(Opcodes.IOR);
         }
         super.visitInsn(opcode);
     }

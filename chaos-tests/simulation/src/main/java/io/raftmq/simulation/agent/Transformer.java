@@ -21,11 +21,20 @@ import org.objectweb.asm.Type;
 final class Transformer implements ClassFileTransformer {
     /** Classes of the JDK that read a clock, wait, draw random numbers or use sockets. */
     private static final String[] JDK_CALLS = {
-        "java/io/File$TempDirectory", "java/net/Socks", "java/nio/file/TempFileHelper", "java/security/SecureRandom",
-                "java/time/Clock",
-        "java/util/Date", "java/util/GregorianCalendar", "java/util/Random", "java/util/concurrent/",
-                "jdk/internal/util/random/",
-        "sun/nio/ch/", "sun/security/ssl/", "sun/util/locale/provider/CalendarProviderImpl"
+        "java/io/File$TempDirectory",
+        "java/net/Socks",
+        "java/nio/file/TempFileHelper",
+        "java/security/SecureRandom",
+        "java/time/Clock",
+        "java/util/Date",
+        "java/util/GregorianCalendar",
+        "java/util/ImmutableCollections$", // only to discard compiled code that contains the old salt
+        "java/util/Random",
+        "java/util/concurrent/",
+        "jdk/internal/util/random/",
+        "sun/nio/ch/",
+        "sun/security/ssl/",
+        "sun/util/locale/provider/CalendarProviderImpl"
     };
 
     /** Those that also wait inside a monitor. */

@@ -47,6 +47,11 @@ public final class Threads {
         }
     }
 
+    public static boolean hasPendingInterrupt(Thread thread) {
+        Task task = thread == Thread.currentThread() ? null : Scheduler.taskOf(thread);
+        return task != null && task.hasPendingInterrupt();
+    }
+
     /** Replaces the wait in {@code Thread.join}. */
     public static void awaitExit(Thread thread, long millis) throws InterruptedException {
         Task task = Scheduler.current();

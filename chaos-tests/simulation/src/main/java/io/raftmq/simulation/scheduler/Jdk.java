@@ -1,10 +1,13 @@
 package io.raftmq.simulation.scheduler;
 
 import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +15,10 @@ import sun.misc.Unsafe;
 
 /** Real waits and access to the internals of JDK 17. The agent opens the packages that this needs. */
 public final class Jdk {
+    /** A simulated thread may hold the monitor of System.err. */
+    static final PrintStream STANDARD_ERROR =
+            new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
+
     private static final Unsafe UNSAFE = (Unsafe) read(field("sun.misc.Unsafe", "theUnsafe"), null);
     private static final long INTERRUPTED = UNSAFE.objectFieldOffset(field("java.lang.Thread", "interrupted"));
     private static final long DESCRIPTOR = UNSAFE.objectFieldOffset(field("java.io.FileDescriptor", "fd"));

@@ -31,6 +31,9 @@ public final class Scheduler {
     private static final long CLOCK_READ_NANOS = 200;
     private static final long TIME_SLICE_NANOS = 20_000_000;
 
+    /** Prints every switch, to find where two runs diverge. */
+    private static final boolean TRACE = Boolean.getBoolean("simulation.trace");
+
     private static final Map<Long, Task> TASKS = new ConcurrentHashMap<>();
     private static final Queue<Runnable> FROM_OUTSIDE = new ConcurrentLinkedQueue<>();
     private static final List<Task> READY = new ArrayList<>();
@@ -230,6 +233,10 @@ public final class Scheduler {
         Task next = drawNext();
         switches++;
         hash = 31 * (31 * hash + next.id) + now;
+        if (TRACE) {
+            Jdk.STANDARD_ERROR.println("turn %d %s, identity hash %d"
+                    .formatted(now - ORIGIN, next.thread.getName(), new Object().hashCode()));
+        }
         next.giveTurn();
     }
 

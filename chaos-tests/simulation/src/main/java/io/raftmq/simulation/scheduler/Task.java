@@ -55,6 +55,10 @@ public final class Task {
         return false;
     }
 
+    public boolean hasPendingInterrupt() {
+        return interrupted;
+    }
+
     public Thread.State threadState() {
         if (state != State.WAITING) {
             return Thread.State.RUNNABLE;

@@ -1,11 +1,7 @@
 package io.raftmq.simulation.scheduler;
 
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
-import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,10 +19,6 @@ public final class Watchdog implements Runnable {
     private static final long INITIALIZATION_TICKS = 2_000 / TICK_MILLIS;
     private static final long STUCK_TICKS = 120_000 / TICK_MILLIS;
     private static final long STUCK_CPU_NANOS = 120_000_000_000L;
-
-    /** A simulated thread may hold the monitor of System.err. */
-    private static final PrintStream ERR =
-            new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
 
     /** Evicted while they waited for a monitor. */
     private static final List<Task> BLOCKED = new ArrayList<>();
@@ -119,14 +111,16 @@ public final class Watchdog implements Runnable {
     }
 
     private static void evict(Task task) {
-        ERR.println("Simulation: this run may not replay exactly, because a thread waits for a real lock.");
+        Jdk.STANDARD_ERROR.println(
+                "Simulation: this run may not replay exactly, because a thread waits for a real lock.");
         print(task, 6);
         task.evicted = true;
         Scheduler.passTurnFrom(task);
     }
 
     private static void reportAndHalt() {
-        ERR.println("The simulation is stuck in a deadlock, an endless loop or a real wait; see docs/simulation.md.");
+        Jdk.STANDARD_ERROR.println(
+                "The simulation is stuck in a deadlock, an endless loop or a real wait; see docs/simulation.md.");
         Task running = Scheduler.running();
         for (Task task : running == null ? Scheduler.tasks() : List.of(running)) {
             print(task, 40);
@@ -135,7 +129,9 @@ public final class Watchdog implements Runnable {
     }
 
     private static void print(Task task, int frames) {
-        ERR.println(task.thread.getName() + " on " + task.machine.name);
-        Arrays.stream(task.thread.getStackTrace()).limit(frames).forEach(frame -> ERR.println("    at " + frame));
+        Jdk.STANDARD_ERROR.println(task.thread.getName() + " on " + task.machine.name);
+        Arrays.stream(task.thread.getStackTrace())
+                .limit(frames)
+                .forEach(frame -> Jdk.STANDARD_ERROR.println("    at " + frame));
     }
 }
