@@ -9,7 +9,8 @@ import org.junit.jupiter.api.extension.Extension;
  * their classes load, so JUnit loads this class before any test.
  */
 public final class ClientEnvironment implements Extension {
-    static final Path WORK = Path.of("target", "rocketmq").toAbsolutePath();
+    static final Path WORK =
+            Path.of("target", "rocketmq", System.getProperty("test.job", "")).toAbsolutePath();
 
     /** Also for JVMs that a test starts. */
     public static final Map<String, String> PROPERTIES = Map.of(
