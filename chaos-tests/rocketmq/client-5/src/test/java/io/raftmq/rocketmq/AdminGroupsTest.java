@@ -63,7 +63,9 @@ class AdminGroupsTest {
         assertThat(run(new DeleteSubscriptionGroupCommand(), inCluster)).contains("success");
         assertThat(f.admin.fetchAllTopicList().getTopicList()).doesNotContain(deadLetters, "%RETRY%" + f.group);
         if (Broker.isRaftMq()) { // RocketMQ with autoCreateSubscriptionGroup lists the group again
-            assertThat(f.admin.getAllSubscriptionGroup(f.master(), 30_000).getSubscriptionGroupTable())
+            assertThat(f.admin
+                            .getAllSubscriptionGroup(f.master(), Clients.TIMEOUT_MS)
+                            .getSubscriptionGroupTable())
                     .doesNotContainKey(f.group);
         }
     }

@@ -67,7 +67,7 @@ class AdminTopicsTest {
         assertThat(run(new TopicListSubCommand(), "").lines()).contains(topic);
         assertThat(run(new TopicClusterSubCommand(), "-t " + topic).lines()).containsExactly(f.cluster);
         assertThat(f.admin
-                        .getAllTopicConfig(f.master(), 30_000)
+                        .getAllTopicConfig(f.master(), Clients.TIMEOUT_MS)
                         .getTopicConfigTable()
                         .get(topic)
                         .getWriteQueueNums())
@@ -78,7 +78,9 @@ class AdminTopicsTest {
                             .getReadQueueNums())
                     .isEqualTo(2);
         }
-        assertThat(f.admin.getUserTopicConfig(f.master(), false, 30_000).getTopicConfigTable())
+        assertThat(f.admin
+                        .getUserTopicConfig(f.master(), false, Clients.TIMEOUT_MS)
+                        .getTopicConfigTable())
                 .containsKey(topic);
 
         assertThat(run(new DeleteTopicSubCommand(), inCluster)).contains("from NameServer success");

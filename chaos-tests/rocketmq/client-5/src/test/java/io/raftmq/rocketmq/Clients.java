@@ -2,6 +2,7 @@ package io.raftmq.rocketmq;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftmq.simulation.Simulation;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,6 +24,9 @@ import org.apache.rocketmq.common.message.MessageExt;
 
 /** The RocketMQ clients of one test. Each has its own connections, and all are shut down with this object. */
 public final class Clients implements AutoCloseable {
+    /** The clients' default on virtual time. On real time a busy machine must not fail a request. */
+    public static final int TIMEOUT_MS = Simulation.isActive() ? new ClientConfig().getMqClientApiTimeout() : 30_000;
+
     private static final Duration DEADLINE = Duration.ofSeconds(120);
     private static final String RUN = Long.toString(System.currentTimeMillis(), 36);
     private static final AtomicInteger NAMES = new AtomicInteger();
@@ -67,15 +71,23 @@ public final class Clients implements AutoCloseable {
     public <C extends ClientConfig> C add(C client, java.util.function.Consumer<C> shutdown) {
         client.setNamesrvAddr(broker.nameServers());
         client.setInstanceName(name("client"));
-        client.setMqClientApiTimeout(30_000);
+        extendTimeoutsOnRealTime(client);
         shutdowns.push(() -> shutdown.accept(client));
         return client;
+    }
+
+    public static void extendTimeoutsOnRealTime(ClientConfig client) {
+        if (!Simulation.isActive()) {
+            client.setMqClientApiTimeout(TIMEOUT_MS);
+            if (client instanceof DefaultMQProducer producer) {
+                producer.setSendMsgTimeout(TIMEOUT_MS);
+            }
+        }
     }
 
     /** A started producer. */
     public DefaultMQProducer producer() throws MQClientException {
         DefaultMQProducer producer = add(new DefaultMQProducer(name("producers")), DefaultMQProducer::shutdown);
-        producer.setSendMsgTimeout(30_000);
         producer.start();
         return producer;
     }
@@ -113,7 +125,7 @@ public final class Clients implements AutoCloseable {
         for (String node : broker.values("namesrv")) {
             await(count + " members at " + node, () -> {
                 try {
-                    return api.getConsumerIdListByGroup(node, consumer.getConsumerGroup(), 30_000)
+                    return api.getConsumerIdListByGroup(node, consumer.getConsumerGroup(), TIMEOUT_MS)
                                     .size()
                             == count;
                 } catch (MQBrokerException noMembers) {

@@ -90,8 +90,6 @@ class FindMessagesTest {
 
     @Test
     void mqadminSendsAndPrintsMessages() throws Exception {
-        // This waits for the new topic's elections, which can outlast the command's fixed send timeout of 3 s.
-        f.admin.examineTopicStats(f.topic);
         assertThat(run(new SendMessageCommand(), "-t " + f.topic + " -p hello -b " + f.broker + " -i 1"))
                 .contains("SEND_OK");
 
@@ -105,7 +103,6 @@ class FindMessagesTest {
         // The fixture's topic serves as the trace topic.
         DefaultMQProducer traced =
                 f.clients.add(new DefaultMQProducer(name("traced"), true, f.topic), DefaultMQProducer::shutdown);
-        traced.setSendMsgTimeout(30_000);
         traced.start();
         SendResult sent = traced.send(message(name("orders"), "paid", "traced"));
 

@@ -28,10 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
-/** RocketMQ's clients against a node that requires signatures and TLS. RaftMQ only: users and grants are its own. */
-@Isolated // its JVM starts would starve the shared cluster
+/** RocketMQ's clients against a cluster that requires signatures and TLS. RaftMQ only: users and grants are its own. */
 class GuardTest {
     private static final String SECRET = "geheim-schlüssel";
     private static Broker broker;
@@ -41,7 +39,7 @@ class GuardTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         assumeTrue(Broker.isRaftMq());
-        broker = GuardedBroker.start("guard", dir);
+        broker = GuardedBroker.start("guard", 3, dir);
         String secret = Files.writeString(dir.resolve("secret"), SECRET + "\n").toString();
         broker.raftmq("user", "create", "root", "--administrator", "--signing-secret-file", secret);
         assertThat(broker.raftmq(
@@ -78,14 +76,13 @@ class GuardTest {
         DefaultMQProducer producer =
                 clients.add(new DefaultMQProducer(Clients.name("producers"), hook), DefaultMQProducer::shutdown);
         producer.setUseTLS(true);
-        producer.setSendMsgTimeout(30_000);
         producer.start();
         return producer;
     }
 
     private DefaultMQAdminExt admin(String user) throws Exception {
         DefaultMQAdminExt admin =
-                clients.add(new DefaultMQAdminExt(hook(user, SECRET), 30_000), DefaultMQAdminExt::shutdown);
+                clients.add(new DefaultMQAdminExt(hook(user, SECRET), Clients.TIMEOUT_MS), DefaultMQAdminExt::shutdown);
         admin.setUseTLS(true);
         admin.start();
         return admin;
@@ -95,7 +92,7 @@ class GuardTest {
     private static String ask(boolean tls, RPCHook hook, int code, SerializeType form) throws Exception {
         NettyClientConfig config = new NettyClientConfig();
         config.setUseTLS(tls);
-        config.setConnectTimeoutMillis(30_000);
+        config.setConnectTimeoutMillis(Clients.TIMEOUT_MS);
         NettyRemotingClient client = new NettyRemotingClient(config);
         if (hook != null) {
             client.registerRPCHook(hook);
@@ -105,7 +102,8 @@ class GuardTest {
             RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
             request.addExtField("topic", "DefaultCluster");
             request.setSerializeTypeCurrentRPC(form);
-            RemotingCommand response = client.invokeSync(broker.nameServers(), request, 30_000);
+            RemotingCommand response =
+                    client.invokeSync(broker.values("namesrv").get(0), request, Clients.TIMEOUT_MS);
             return response.getCode() + " " + response.getRemark();
         } finally {
             client.shutdown();

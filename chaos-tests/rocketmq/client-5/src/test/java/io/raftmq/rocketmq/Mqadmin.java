@@ -45,7 +45,7 @@ public final class Mqadmin {
 
     /** A started admin client, as the dashboard uses. */
     public static DefaultMQAdminExt admin(Clients clients) throws Exception {
-        DefaultMQAdminExt admin = clients.add(new DefaultMQAdminExt(30_000), DefaultMQAdminExt::shutdown);
+        DefaultMQAdminExt admin = clients.add(new DefaultMQAdminExt(Clients.TIMEOUT_MS), DefaultMQAdminExt::shutdown);
         admin.start();
         return admin;
     }

@@ -5,6 +5,7 @@ import static io.raftmq.rocketmq.Clients.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.simulation.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +16,8 @@ import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.MQVersion;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Producers with default retries and route polling, and consumers that never poll, lose one of three nodes, chosen by {@code -Dchaos.seed}. */
-@Tag("faults")
-@Isolated
 class NodeKillTest {
     private static final int SENDS = 100;
 
@@ -35,19 +33,16 @@ class NodeKillTest {
             String topic = Clients.name("orders");
             broker.raftmq("topic", "create", topic, "--partitions", "6");
             List<FailoverGroup> groups = FailoverGroup.ofBothKinds(clients);
-            // The timeouts are for slow machines. They add no attempts.
-            Map<NodeRole, DefaultMQProducer> producers = NodeRole.producers(broker, victim, topic, producer -> {
-                producer.setSendMsgTimeout(30_000);
-                producer.setMqClientApiTimeout(30_000);
-            });
+            for (FailoverGroup group : groups) {
+                group.settle();
+                group.losePulls();
+            }
+            Map<NodeRole, DefaultMQProducer> producers = NodeRole.producers(broker, victim, topic);
             try (Loops loops = new Loops()) {
                 producers.forEach((role, producer) -> keepSending(loops, role, producer, topic));
                 awaitMoreSends();
-                for (FailoverGroup group : groups) {
-                    group.settle();
-                    group.losePulls();
-                }
                 broker.kill(victim);
+                awaitMoreSends();
                 verifyMove(groups);
                 awaitMoreSends();
             } finally {
@@ -59,6 +54,7 @@ class NodeKillTest {
 
     /** A balancer turns the node's reset into an orderly close, which this client ignores. */
     @Test
+    @Tag("realtime")
     void stuckPullsOfA4xClientAreRetakenBehindASharedAddress() throws Exception {
         assumeTrue(Broker.isRaftMq() && LoadBalancer.isInstalled(), "needs a cluster of its own, and HAProxy");
         assumeTrue(MQVersion.getVersionDesc(MQVersion.CURRENT_VERSION).startsWith("V4"), "5.x notices the close");
@@ -80,8 +76,10 @@ class NodeKillTest {
         var members = groups.stream().flatMap(group -> group.members.stream()).toList();
         await("routes fetched on demand", () -> members.stream().allMatch(FailoverGroup::hasFullRoute));
         try (Loops loops = new Loops()) {
-            // On a slow machine a false alarm can use up the refresh just before the kill.
-            loops.add(1_000, count -> members.forEach(FailoverGroup::poll));
+            if (!Simulation.isActive()) {
+                // On a slow machine a false alarm can use up the refresh just before the kill.
+                loops.add(1_000, count -> members.forEach(FailoverGroup::poll));
+            }
             FailoverGroup.verifyConsumption(groups);
         }
     }
@@ -99,7 +97,9 @@ class NodeKillTest {
             } catch (Exception e) {
                 failures.add(role + ": " + e + ", caused by " + e.getCause());
             }
-            count.incrementAndGet();
+            if (count.incrementAndGet() > 3 * SENDS) {
+                Thread.sleep(100); // saves CPU while the consumers move
+            }
         });
     }
 

@@ -2,7 +2,6 @@ package io.raftmq.rocketmq;
 
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.impl.factory.MQClientInstance;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -16,20 +15,20 @@ enum NodeRole {
     private static final int MAX_PRODUCERS = 100;
 
     /**
-     * A started producer for each role of the node, with default settings except for those of {@code configure}. A client picks
+     * A started producer for each role of the node, with default settings. A client picks
      * its name server at random, so this starts producers until all roles have occurred. The caller shuts them down.
      */
-    static Map<NodeRole, DefaultMQProducer> producers(
-            Broker broker, int node, String topic, Consumer<DefaultMQProducer> configure) throws MQClientException {
+    static Map<NodeRole, DefaultMQProducer> producers(Broker broker, int node, String topic) throws MQClientException {
         Map<NodeRole, DefaultMQProducer> producers = new EnumMap<>(NodeRole.class);
         for (int i = 0; i < MAX_PRODUCERS; i++) {
             DefaultMQProducer producer = new DefaultMQProducer(Clients.name("producers"));
             producer.setNamesrvAddr(broker.nameServers());
             producer.setInstanceName(Clients.name("client"));
-            configure.accept(producer);
+            Clients.extendTimeoutsOnRealTime(producer);
             producer.start();
             MQClientInstance client = producer.getDefaultMQProducerImpl().getMqClientFactory();
-            if (!fetchRoute(client, topic) || producers.putIfAbsent(of(broker, node, client), producer) != null) {
+            client.updateTopicRouteInfoFromNameServer(topic);
+            if (producers.putIfAbsent(of(broker, node, client), producer) != null) {
                 producer.shutdown();
             }
             if (producers.size() == values().length) {
@@ -38,15 +37,6 @@ enum NodeRole {
         }
         producers.values().forEach(DefaultMQProducer::shutdown);
         throw new AssertionError("in " + MAX_PRODUCERS + " routes node " + node + " was only " + producers.keySet());
-    }
-
-    private static boolean fetchRoute(MQClientInstance client, String topic) {
-        try {
-            client.updateTopicRouteInfoFromNameServer(topic);
-        } catch (IllegalStateException timedOut) {
-            return false;
-        }
-        return client.getTopicRouteTable().containsKey(topic);
     }
 
     private static NodeRole of(Broker broker, int node, MQClientInstance client) {

@@ -121,10 +121,9 @@ class OrderTest {
         collect(dead);
         await("the queue", () -> topic.takenBy(dead).size() == 1);
         long lockedMs = System.currentTimeMillis();
-        // A concurrent consumer does not unlock when it shuts down. The client gives a lock request only 1 s.
-        await(
-                "the lock",
-                () -> dead.getDefaultMQPushConsumerImpl().getRebalanceImpl().lock(topic.first()));
+        // A concurrent consumer does not unlock when it shuts down.
+        assertThat(dead.getDefaultMQPushConsumerImpl().getRebalanceImpl().lock(topic.first()))
+                .isTrue();
         dead.shutdown();
 
         topic.send("step", "one");

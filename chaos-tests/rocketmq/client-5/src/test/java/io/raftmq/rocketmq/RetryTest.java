@@ -22,6 +22,7 @@ import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +43,6 @@ class RetryTest {
 
     @Test
     void aMessageIsRetriedUpToItsLimitAndThenBecomesADeadLetter() throws Exception {
-        createGroupTopics();
         Message order = message(topic, "paid", "large ".repeat(2_000));
         order.setKeys("order-1");
         order.putUserProperty("region", "eu");
@@ -76,7 +76,6 @@ class RetryTest {
 
     @Test
     void aNegativeLevelSkipsTheRetries() throws Exception {
-        createGroupTopics();
         clients.producer().send(message(topic, "paid", "poison"));
         List<MessageExt> attempts = failAlways(16, -1);
 
@@ -94,7 +93,6 @@ class RetryTest {
 
     @Test
     void anOrderlyConsumerMovesOnOnceItsRetriesAreUsedUp() throws Exception {
-        createGroupTopics();
         DefaultMQProducer producer = clients.producer();
         SendResult poison = producer.send(message(topic, "paid", "poison"));
         producer.send(message(topic, "paid", "next"), poison.getMessageQueue());
@@ -102,9 +100,6 @@ class RetryTest {
         consumer.setSuspendCurrentQueueTimeMillis(10);
         List<String> attempts = new CopyOnWriteArrayList<>();
         consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
-            if (isFiller(messages)) {
-                return ConsumeOrderlyStatus.SUCCESS;
-            }
             attempts.addAll(bodies(messages));
             return bodies(messages).contains("poison")
                     ? ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT
@@ -120,8 +115,11 @@ class RetryTest {
 
         if (Broker.isRaftMq()) {
             Broker.shared().raftmq("dlq", "resend", group, "--topic", topic);
-            await("two more attempts", () -> attempts.size() >= 5);
-            assertThat(attempts).endsWith("poison", "poison");
+            await(
+                    "the second dead letter",
+                    () -> producer.maxOffset(new MessageQueue(dead.getTopic(), dead.getBrokerName(), dead.getQueueId()))
+                            == 2);
+            assertThat(attempts).containsExactly("poison", "poison", "next", "poison", "poison");
         }
     }
 
@@ -144,7 +142,6 @@ class RetryTest {
     @Test
     void aNativeMessageIsRetriedAndNativeClientsReadTheDeadLetter(@TempDir Path dir) throws Exception {
         assumeTrue(Broker.isRaftMq(), "needs a native client");
-        createGroupTopic("%RETRY%");
         Path line = Files.writeString(dir.resolve("line"), "from-native\n");
         Broker.shared().raftmq("topic", "create", topic, "--partitions", "1");
         Broker.shared()
@@ -157,31 +154,9 @@ class RetryTest {
                 .contains("from-native");
     }
 
-    /**
-     * On an overloaded machine a new topic's election can outlast the client's wait for a send-back. The client then sends its own
-     * copy with the default level, so tests of exact levels and counts create the topics first.
-     */
-    private void createGroupTopics() throws Exception {
-        createGroupTopic("%RETRY%");
-        createGroupTopic("%DLQ%");
-    }
-
-    private void createGroupTopic(String prefix) throws Exception {
-        if (Broker.isRaftMq()) {
-            DefaultMQProducer producer = clients.producer();
-            producer.setRetryTimesWhenSendFailed(15);
-            producer.send(message(prefix + group, "filler", "filler"));
-        }
-    }
-
-    private static boolean isFiller(List<MessageExt> messages) {
-        return "filler".equals(messages.get(0).getTags());
-    }
-
     private DefaultMQPushConsumer consumer(int maxReconsumeTimes) throws Exception {
         DefaultMQPushConsumer consumer = clients.pushConsumer(group, topic, "*");
         consumer.setMaxReconsumeTimes(maxReconsumeTimes);
-        consumer.setPollNameServerInterval(500);
         return consumer;
     }
 
@@ -189,9 +164,6 @@ class RetryTest {
         List<MessageExt> attempts = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer consumer = consumer(maxReconsumeTimes);
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
-            if (isFiller(messages)) {
-                return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
-            }
             attempts.addAll(messages);
             context.setDelayLevelWhenNextConsume(level);
             return ConsumeConcurrentlyStatus.RECONSUME_LATER;
@@ -211,10 +183,7 @@ class RetryTest {
             }
         });
         List<MessageExt> dead = Clients.collect(clients.pushConsumer(name("support"), "%DLQ%" + group, "*"));
-        await("a dead letter", () -> dead.stream().anyMatch(letter -> !isFiller(List.of(letter))));
-        return dead.stream()
-                .filter(letter -> !isFiller(List.of(letter)))
-                .findFirst()
-                .orElseThrow();
+        await("a dead letter", () -> !dead.isEmpty());
+        return dead.get(0);
     }
 }

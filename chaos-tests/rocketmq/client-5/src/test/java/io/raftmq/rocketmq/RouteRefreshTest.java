@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
-import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What must still work while consumers have no brokers in the route of their retry topic. */
 @Execution(ExecutionMode.CONCURRENT)
 class RouteRefreshTest {
-    private static final int SERVICE_NOT_AVAILABLE = 14;
 
     @AutoClose
     private final Clients clients = new Clients();
@@ -67,7 +65,7 @@ class RouteRefreshTest {
     void theInnerProducerAndToolsReachTheRetryTopic() throws Exception {
         FailoverGroup group = new FailoverGroup(clients, true);
         DefaultMQPushConsumer member = group.join(1);
-        DefaultMQAdminExt tool = clients.add(new DefaultMQAdminExt(30_000), DefaultMQAdminExt::shutdown);
+        DefaultMQAdminExt tool = clients.add(new DefaultMQAdminExt(Clients.TIMEOUT_MS), DefaultMQAdminExt::shutdown);
         tool.start();
         group.settle();
 
@@ -76,17 +74,9 @@ class RouteRefreshTest {
                     .isNotEmpty();
         }
         // This is how an orderly consumer sends a dead letter, and any other a retry that the broker has refused.
-        await("a leader of the retry topic", () -> {
-            try {
-                return client(member)
-                                .getDefaultMQProducer()
-                                .send(Clients.message(group.retries.getTopic(), "", "again"), 30_000)
-                        != null;
-            } catch (MQClientException e) {
-                assertThat(e.getResponseCode()).as("%s", e).isEqualTo(SERVICE_NOT_AVAILABLE);
-                return false;
-            }
-        });
+        client(member)
+                .getDefaultMQProducer()
+                .send(Clients.message(group.retries.getTopic(), "", "again"), Clients.TIMEOUT_MS);
         await("the retry", () -> Clients.bodies(group.accepted).contains("again"));
     }
 }

@@ -248,7 +248,7 @@ class SendTest {
     @Test
     void withoutAutoCreationASendNeedsItsTopic() throws Exception {
         assumeTrue(Broker.isRaftMq(), "the external RocketMQ creates topics");
-        try (Broker broker = Broker.start("no-auto-create", 1, "topic.auto-create=false");
+        try (Broker broker = Broker.start("no-auto-create", 3, "topic.auto-create=false");
                 Clients own = new Clients(broker)) {
             DefaultMQProducer producer = own.producer();
 
@@ -264,7 +264,6 @@ class SendTest {
     private DefaultMQProducer producer(RPCHook hook, Consumer<DefaultMQProducer> settings) throws Exception {
         DefaultMQProducer producer =
                 clients.add(new DefaultMQProducer(name("producers"), hook), DefaultMQProducer::shutdown);
-        producer.setSendMsgTimeout(30_000);
         settings.accept(producer);
         producer.start();
         return producer;

@@ -29,7 +29,6 @@ class TraceTest {
         String group = name("billing");
         DefaultMQProducer producer =
                 clients.add(new DefaultMQProducer(name("shop"), true, null), DefaultMQProducer::shutdown);
-        producer.setSendMsgTimeout(30_000);
         producer.start();
         String id = producer.send(message(topic, "paid", "traced")).getMsgId();
         DefaultMQPushConsumer consumer =

@@ -24,10 +24,8 @@ import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 
-/** Transactions while nodes die and restart. Isolated, because its node starts would starve the shared cluster. */
-@Isolated
+/** Transactions while nodes die and restart. */
 class TransactionFailoverTest {
     private static final int MESSAGES = 16;
 
@@ -39,7 +37,6 @@ class TransactionFailoverTest {
             String topic = name("orders");
             broker.raftmq("topic", "create", topic, "--partitions", "6");
             DefaultMQProducer producer = clients.add(new DefaultMQProducer(name("shop")), DefaultMQProducer::shutdown);
-            producer.setSendMsgTimeout(30_000);
             producer.setPollNameServerInterval(3_600_000);
             producer.start();
             Message half = message(topic, "paid", "half");

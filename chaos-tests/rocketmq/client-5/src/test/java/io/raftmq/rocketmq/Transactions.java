@@ -20,7 +20,6 @@ final class Transactions {
             Function<MessageExt, LocalTransactionState> check)
             throws MQClientException {
         TransactionMQProducer producer = clients.add(new TransactionMQProducer(group), TransactionMQProducer::shutdown);
-        producer.setSendMsgTimeout(30_000);
         producer.setHeartbeatBrokerInterval(500);
         producer.setPollNameServerInterval(500);
         producer.setTransactionListener(new TransactionListener() {

@@ -29,7 +29,6 @@ class AutoBatchTest {
         try (Clients clients = new Clients()) {
             DefaultMQProducer producer =
                     clients.add(new DefaultMQProducer(name("producers")), DefaultMQProducer::shutdown);
-            producer.setSendMsgTimeout(30_000);
             producer.setAutoBatch(true);
             producer.batchMaxDelayMs(200);
             producer.start();

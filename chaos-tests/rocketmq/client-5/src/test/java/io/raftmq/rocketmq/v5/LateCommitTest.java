@@ -47,7 +47,7 @@ class LateCommitTest {
             await("the reset, once the group is registered", () -> {
                 try {
                     return !tool.getMQClientAPIImpl()
-                            .invokeBrokerToResetOffset(broker, topic.name(), group, 1, true, 30_000)
+                            .invokeBrokerToResetOffset(broker, topic.name(), group, 1, true, Clients.TIMEOUT_MS)
                             .isEmpty();
                 } catch (MQClientException notYet) {
                     return false;

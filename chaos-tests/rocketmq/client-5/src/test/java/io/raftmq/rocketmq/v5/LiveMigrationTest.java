@@ -72,7 +72,7 @@ class LiveMigrationTest {
     }
 
     private void migrate(ScheduledExecutorService load) throws Exception {
-        DefaultMQAdminExt admin = clients.add(new DefaultMQAdminExt(30_000), DefaultMQAdminExt::shutdown);
+        DefaultMQAdminExt admin = clients.add(new DefaultMQAdminExt(Clients.TIMEOUT_MS), DefaultMQAdminExt::shutdown);
         admin.setNamesrvAddr(SOURCE);
         admin.start();
         var brokers = admin.examineBrokerClusterInfo().getBrokerAddrTable().values();
@@ -197,7 +197,6 @@ class LiveMigrationTest {
         DefaultMQProducer started =
                 clients.add(new DefaultMQProducer(Clients.name("shop")), DefaultMQProducer::shutdown);
         started.setNamesrvAddr(nameServers);
-        started.setSendMsgTimeout(30_000);
         started.setRetryTimesWhenSendFailed(0);
         started.start();
         return started;

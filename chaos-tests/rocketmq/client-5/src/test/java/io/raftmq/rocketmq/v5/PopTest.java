@@ -1,5 +1,6 @@
 package io.raftmq.rocketmq.v5;
 
+import static io.raftmq.rocketmq.Clients.TIMEOUT_MS;
 import static io.raftmq.rocketmq.Clients.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,10 +12,8 @@ import io.raftmq.rocketmq.TestTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import org.apache.rocketmq.client.consumer.AckCallback;
 import org.apache.rocketmq.client.consumer.AckResult;
 import org.apache.rocketmq.client.consumer.AckStatus;
@@ -24,15 +23,12 @@ import org.apache.rocketmq.client.consumer.PopCallback;
 import org.apache.rocketmq.client.consumer.PopResult;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
-import org.apache.rocketmq.client.exception.MQBrokerException;
-import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.protocol.header.AckMessageRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.ChangeInvisibleTimeRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.PopMessageRequestHeader;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
-import org.apache.rocketmq.tools.command.SubCommandException;
 import org.apache.rocketmq.tools.command.consumer.SetConsumeModeSubCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +37,6 @@ import org.junit.jupiter.api.Test;
 /** Changes of the request mode, and applications that send POP's requests themselves. The delivery contract covers the rest. */
 @SuppressWarnings("deprecation") // the client's internals show its mode
 class PopTest {
-    private static final int TIMEOUT_MS = 30_000;
 
     private final Clients clients = new Clients();
     private final String group = Clients.name("popping");
@@ -111,17 +106,16 @@ class PopTest {
         topic.send("paid", "order");
         await("the message", () -> !received.isEmpty());
         DefaultMQAdminExt admin = Mqadmin.admin(clients);
-        await("no lag", () -> repeat(() -> admin.examineConsumeStats(group)).computeTotalDiff() == 0);
+        await("no lag", () -> admin.examineConsumeStats(group).computeTotalDiff() == 0);
         await(
                 "the member",
-                () -> repeat(() -> admin.examineConsumerConnectionInfo(group)).getConnectionSet().stream()
+                () -> admin.examineConsumerConnectionInfo(group).getConnectionSet().stream()
                         .anyMatch(each -> each.getClientId().equals(consumer.buildMQClientId())));
         consumer.sendMessageBack(received.get(0), 1);
         await("the retry", () -> received.size() > 1);
         assertThat(Clients.bodies(received)).containsOnly("order");
     }
 
-    /** A leader change may void a lease, so each round begins with a pop. */
     @Test
     void anApplicationPopsOneQueueAndSettlesThroughOtherNodes() throws Exception {
         MQClientAPIImpl api =
@@ -129,39 +123,37 @@ class PopTest {
         List<String> nodes = Broker.shared().values("namesrv");
         String last = nodes.get(nodes.size() - 1);
         for (boolean batch : List.of(false, true)) {
-            repeat(() -> {
-                topic.sendToAll("paid");
-                MessageExt message = pop(api, nodes.get(0));
-                assertThat(message.getQueueId()).isOne();
-                ChangeInvisibleTimeRequestHeader change = new ChangeInvisibleTimeRequestHeader();
-                change.setConsumerGroup(group);
-                change.setTopic(topic.name());
-                change.setQueueId(1);
-                change.setOffset(message.getQueueOffset());
-                change.setExtraInfo(message.getProperty("POP_CK"));
-                change.setInvisibleTime(600_000L);
-                Settled changed = new Settled();
-                api.changeInvisibleTimeAsync("raftmq", last, change, TIMEOUT_MS, changed);
+            topic.sendToAll("paid");
+            MessageExt message = pop(api, nodes.get(0));
+            assertThat(message.getQueueId()).isOne();
+            ChangeInvisibleTimeRequestHeader change = new ChangeInvisibleTimeRequestHeader();
+            change.setConsumerGroup(group);
+            change.setTopic(topic.name());
+            change.setQueueId(1);
+            change.setOffset(message.getQueueOffset());
+            change.setExtraInfo(message.getProperty("POP_CK"));
+            change.setInvisibleTime(600_000L);
+            Settled changed = new Settled();
+            api.changeInvisibleTimeAsync("raftmq", last, change, TIMEOUT_MS, changed);
 
-                AckMessageRequestHeader ack = new AckMessageRequestHeader();
-                ack.setConsumerGroup(group);
-                ack.setTopic(topic.name());
-                ack.setQueueId(1);
-                ack.setOffset(message.getQueueOffset());
-                ack.setExtraInfo(changed.get().getExtraInfo());
-                Settled acked = new Settled();
-                if (batch) {
-                    api.batchAckMessageAsync(last, TIMEOUT_MS, acked, topic.name(), group, List.of(ack.getExtraInfo()));
-                } else {
-                    api.ackMessageAsync(last, TIMEOUT_MS, acked, ack);
-                }
-                return acked.get();
-            });
+            AckMessageRequestHeader ack = new AckMessageRequestHeader();
+            ack.setConsumerGroup(group);
+            ack.setTopic(topic.name());
+            ack.setQueueId(1);
+            ack.setOffset(message.getQueueOffset());
+            ack.setExtraInfo(changed.get().getExtraInfo());
+            Settled acked = new Settled();
+            if (batch) {
+                api.batchAckMessageAsync(last, TIMEOUT_MS, acked, topic.name(), group, List.of(ack.getExtraInfo()));
+            } else {
+                api.ackMessageAsync(last, TIMEOUT_MS, acked, ack);
+            }
+            acked.get();
         }
         DefaultMQAdminExt admin = Mqadmin.admin(clients);
-        var progress = repeat(() -> admin.examineConsumeStats(group)).getOffsetTable();
+        var progress = admin.examineConsumeStats(group).getOffsetTable();
         assertThat(progress.get(topic.first()).getConsumerOffset()).isZero();
-        assertThat(progress.get(topic.queues().get(1)).getConsumerOffset()).isGreaterThanOrEqualTo(2);
+        assertThat(progress.get(topic.queues().get(1)).getConsumerOffset()).isEqualTo(2);
     }
 
     private static final class Settled extends CompletableFuture<AckResult> implements AckCallback {
@@ -202,25 +194,10 @@ class PopTest {
         return popped.thenApply(result -> result.getMsgFoundList().get(0)).get();
     }
 
-    /** Requests are refused during an election. */
-    private static <T> T repeat(Callable<T> request) throws Exception {
-        List<T> result = new ArrayList<>();
-        await("a request succeeds", () -> {
-            try {
-                return result.add(request.call());
-            } catch (ExecutionException | MQBrokerException | MQClientException | SubCommandException refused) {
-                System.out.println("refused: " + refused);
-                return false;
-            }
-        });
-        return result.get(0);
-    }
-
     private void setMode(String mode) throws Exception {
         String node = Broker.shared().values("namesrv").get(0);
         String arguments = "-b " + node + " -t " + topic.name() + " -g " + group + " -q 8 -m " + mode;
-        assertThat(repeat(() -> Mqadmin.run(new SetConsumeModeSubCommand(), arguments)))
-                .contains("success");
+        assertThat(Mqadmin.run(new SetConsumeModeSubCommand(), arguments)).contains("success");
     }
 
     private DefaultMQPushConsumer consumer(boolean clientRebalance) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.rocketmq.Broker;
+import io.raftmq.rocketmq.Clients;
 import java.lang.reflect.Field;
 import org.apache.rocketmq.remoting.netty.NettyClientConfig;
 import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
@@ -21,7 +22,7 @@ class RequestCodesTest {
         try {
             for (Field code : RequestCode.class.getFields()) {
                 RemotingCommand request = RemotingCommand.createRequestCommand(code.getInt(null), null);
-                RemotingCommand response = client.invokeSync(address, request, 30_000);
+                RemotingCommand response = client.invokeSync(address, request, Clients.TIMEOUT_MS);
                 assertThat(String.valueOf(response.getRemark()))
                         .as(code.getName())
                         .doesNotContain("internal error", "does not support request code");

@@ -17,13 +17,9 @@ import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.protocol.heartbeat.MessageModel;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Consumers keep running while a standby site takes over without the last messages that they have read. */
-@Tag("faults")
-@Isolated
 class ReusedOffsetsTest {
     private static final String TOPIC = "orders";
     private static final String FORGOTTEN = "refunds";
@@ -32,7 +28,7 @@ class ReusedOffsetsTest {
     @SuppressWarnings("deprecation")
     void runningConsumersGetTheNewMessagesAtOffsetsThatTheyHadPassed() throws Exception {
         assumeTrue(Broker.isRaftMq());
-        try (Broker broker = Broker.startSites("reused", 1, 1, "rocketmq.drain-time=0s");
+        try (Broker broker = Broker.startSites("reused", 3, 1);
                 Clients clients = new Clients(broker)) {
             broker.raftmq("topic", "create", TOPIC, "--partitions", "1");
             await(
@@ -40,7 +36,7 @@ class ReusedOffsetsTest {
                     () -> broker.raftmq("site", "status", "--json")
                             .matches("(?s).*\"topic\": ?\"orders\"[^}]*\"complete\".*"));
             List<String> nameServers = broker.values("namesrv");
-            broker.stop(2);
+            broker.stop(4);
             produce(broker, TOPIC, "lost-0", "lost-1");
             broker.raftmq("topic", "create", FORGOTTEN, "--partitions", "1");
             produce(broker, FORGOTTEN, "forgotten");
@@ -81,9 +77,9 @@ class ReusedOffsetsTest {
             clustering.suspend();
             broadcasting.suspend();
             lite.pause(queues);
-            broker.kill(1);
-            broker.recover(2, "--lost-nodes", "1", "--confirm");
-            broker.restart(2);
+            broker.kill(1, 2, 3);
+            broker.recover(4, "--lost-nodes", "1,2,3", "--confirm");
+            broker.restart(4);
             produce(broker, TOPIC, "new-0", "new-1", "new-2");
 
             MessageExt lost = List.copyOf(billed).stream()
@@ -94,10 +90,10 @@ class ReusedOffsetsTest {
                     .getDefaultMQPushConsumerImpl()
                     .getmQClientFactory()
                     .getMQClientAPIImpl();
-            String address = broker.values("namesrv").get(1);
+            String address = broker.values("namesrv").get(3);
             await("a refused send-back of a lost message", () -> {
                 try {
-                    api.consumerSendMessageBack(address, "raftmq", lost, "billing", 0, 30_000, 16);
+                    api.consumerSendMessageBack(address, "raftmq", lost, "billing", 0, Clients.TIMEOUT_MS, 16);
                 } catch (MQBrokerException refused) {
                     return refused.getErrorMessage().contains("another message");
                 }

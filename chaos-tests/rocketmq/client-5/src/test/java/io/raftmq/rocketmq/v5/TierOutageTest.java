@@ -36,7 +36,7 @@ class TierOutageTest {
         assumeTrue(Broker.isRaftMq());
         Path store = Files.createDirectory(dir.resolve("store"));
         try (Broker broker = Broker.start(
-                        "tier-outage", 1, "tier.store=" + store, "retention.check=100ms", "rocketmq.delay-levels=1s");
+                        "tier-outage", 3, "tier.store=" + store, "retention.check=100ms", "rocketmq.delay-levels=1s");
                 Clients clients = new Clients(broker)) {
             TestTopic topic = TestTopic.create(clients, 1);
             MQAdminImpl admin = topic.producer()
@@ -50,25 +50,29 @@ class TierOutageTest {
             MessageClientExt seed = (MessageClientExt) atTail.get(0);
             String offsetId = seed.getOffsetMsgId();
 
-            long applied = status(broker, topic, "applied");
+            long applied = 0;
+            for (String node : broker.values("http")) {
+                applied = Math.max(applied, status(node, topic, "applied"));
+            }
+            long seedIndex = applied;
             broker.raftmq("topic", "alter", topic.name(), "--local-retention", "1ms");
-            await("the local log is cut", () -> status(broker, topic, "first_index") > applied);
+            for (String node : broker.values("http")) {
+                await("the local log is cut at " + node, () -> status(node, topic, "first_index") > seedIndex);
+            }
             Files.move(store, dir.resolve("unmounted"));
 
             List<MessageExt> fromStart = Clients.collect(clients.pushConsumer(Clients.name("late"), topic.name(), "*"));
             DefaultMQPullConsumer puller =
                     clients.add(new DefaultMQPullConsumer(Clients.name("pull")), DefaultMQPullConsumer::shutdown);
             puller.start();
-            PullResult empty = puller.pull(topic.first(), "*", admin.searchOffset(topic.first(), 0), 32, 30_000);
+            PullResult empty = puller.pull(topic.first(), "*", admin.searchOffset(topic.first(), 0), 32);
             assertThat(empty.getPullStatus()).isEqualTo(PullStatus.NO_MATCHED_MSG);
             assertThat(empty.getNextBeginOffset()).isZero();
             assertThatThrownBy(() -> admin.viewMessage(topic.name(), offsetId)).hasMessageContaining("BUSY");
 
             // The client sends its own copy, which also creates the retry topic.
-            tail.getDefaultMQPushConsumerImpl()
-                    .getmQClientFactory()
-                    .getDefaultMQProducer()
-                    .setSendMsgTimeout(30_000);
+            Clients.extendTimeoutsOnRealTime(
+                    tail.getDefaultMQPushConsumerImpl().getmQClientFactory().getDefaultMQProducer());
             tail.sendMessageBack(seed, 0);
             topic.send("paid", "new");
             await("the retry", () -> atTail.stream().anyMatch(message -> message.getReconsumeTimes() == 1));
@@ -85,10 +89,8 @@ class TierOutageTest {
         }
     }
 
-    private static long status(Broker broker, TestTopic topic, String key) throws IOException {
-        try (InputStream json = URI.create("http://" + broker.values("http").get(0) + "/status")
-                .toURL()
-                .openStream()) {
+    private static long status(String node, TestTopic topic, String key) throws IOException {
+        try (InputStream json = URI.create("http://" + node + "/status").toURL().openStream()) {
             Matcher value = Pattern.compile('"' + topic.name() + "\"[^}]*\"" + key + "\":(\\d+)")
                     .matcher(new String(json.readAllBytes(), UTF_8));
             assertThat(value.find()).as(key).isTrue();

@@ -37,7 +37,7 @@ class VipChannelTest {
 
     @Test
     void aToolReachesEachNodeOnThatNodesOwnVipPort() throws Exception {
-        DefaultMQAdminExt admin = clients.add(new DefaultMQAdminExt(30_000), DefaultMQAdminExt::shutdown);
+        DefaultMQAdminExt admin = clients.add(new DefaultMQAdminExt(Clients.TIMEOUT_MS), DefaultMQAdminExt::shutdown);
         admin.setVipChannelEnabled(true);
         admin.start();
         Set<String> nodes = new HashSet<>();
