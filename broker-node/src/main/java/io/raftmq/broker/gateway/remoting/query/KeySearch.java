@@ -30,6 +30,7 @@ final class KeySearch {
     private final Topic topic;
     private final FindMessagesRequest query;
     private final StoredMessageWriter writer;
+    private final ArchiveWait archive;
 
     /** Guarded by this, like the next four: pages are decoded on worker threads. */
     private final TreeMap<Position, byte[]> matches = new TreeMap<>(Position.ORDER);
@@ -51,11 +52,17 @@ final class KeySearch {
     }
 
     /** @param query without a partition */
-    KeySearch(Exchange exchange, Topic topic, FindMessagesRequest query, StoredMessageWriter writer) {
+    KeySearch(
+            Exchange exchange,
+            Topic topic,
+            FindMessagesRequest query,
+            StoredMessageWriter writer,
+            ArchiveWait archive) {
         this.exchange = exchange;
         this.topic = topic;
         this.query = query;
         this.writer = writer;
+        this.archive = archive;
     }
 
     /** The encoded messages, oldest first. */
@@ -70,7 +77,7 @@ final class KeySearch {
     }
 
     private CompletableFuture<Boolean> page(FindMessagesRequest request) {
-        return exchange.call(Request.of(ApiKey.FIND_MESSAGES, request))
+        return archive.read(() -> exchange.call(Request.of(ApiKey.FIND_MESSAGES, request)))
                 .thenCompose(response -> collect(request.getPartition(), response)
                         .thenCompose(wantsMore -> wantsMore
                                         && !ended

@@ -29,6 +29,10 @@ public final class QueryHandlers {
     private static final int MAX_RESULTS = 1_000;
     private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(10);
 
+    // The Java client waits 18 s for a query, and 6 s for a message by its id.
+    private static final Duration QUERY_WAIT = Duration.ofSeconds(15);
+    private static final Duration VIEW_WAIT = Duration.ofSeconds(5);
+
     private final GatewayContext context;
 
     private QueryHandlers(GatewayContext context) {
@@ -77,11 +81,11 @@ public final class QueryHandlers {
         String key = request.text("key");
         boolean unique = request.isTrue("_UNIQUE_KEY_QUERY")
                 || request.text("indexType", "").equals("U");
+        ArchiveWait archive = new ArchiveWait(exchange, QUERY_WAIT);
         OffsetId place = unique ? MessageIds.place(key, topic.uid()) : null;
         if (place != null) {
             // Without the time range: clients derive it from the key, and this one contains no time.
-            return MessageLookup.of(exchange)
-                    .find(place, request.text("topic"), key)
+            return archive.read(() -> MessageLookup.of(exchange).find(place, request.text("topic"), key))
                     .thenCompose(found -> exchange.offLoop(() -> found.stream()
                             .map(message -> message.encode(writer))
                             .toList()));
@@ -93,7 +97,8 @@ public final class QueryHandlers {
                 .setFromMs(request.number("beginTimestamp"))
                 .setToMs(lastMs == Long.MAX_VALUE ? 0 : Math.max(1, lastMs + 1))
                 .setMaxMessages(Math.max(1, Math.min(MAX_RESULTS, request.integer("maxNum"))));
-        return new KeySearch(exchange, topic, (unique ? query.setUniqueId(key) : query.setKey(key)).build(), writer)
+        return new KeySearch(
+                        exchange, topic, (unique ? query.setUniqueId(key) : query.setKey(key)).build(), writer, archive)
                 .run();
     }
 
@@ -135,8 +140,9 @@ public final class QueryHandlers {
     }
 
     private CompletableFuture<byte[]> encoded(Exchange exchange, OffsetId id) {
-        return MessageLookup.of(exchange)
-                .find(id, exchange.request().text("topic", ""), "")
+        return new ArchiveWait(exchange, VIEW_WAIT)
+                .read(() ->
+                        MessageLookup.of(exchange).find(id, exchange.request().text("topic", ""), ""))
                 .thenApply(found -> found.orElseThrow(() -> new RefusedException(
                         ResponseCode.SYSTEM_ERROR, "no retained message has the commit log offset " + id.pack())))
                 .thenCompose(message ->
