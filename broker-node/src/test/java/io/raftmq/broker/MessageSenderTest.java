@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.GatewayServices;
@@ -58,7 +59,9 @@ class MessageSenderTest {
 
     private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
     private final AtomicInteger batches = new AtomicInteger();
-    private volatile Duration electionWait;
+    /** Tells the batch in flight that it has found no leader. Completes with whether it tries again. */
+    private volatile Supplier<CompletableFuture<Boolean>> refuse;
+
     private volatile MetadataImage staleImage;
     private MetadataImage beforeTopic;
     private Topic topic;
@@ -129,15 +132,24 @@ class MessageSenderTest {
     @Test
     void onlyAPartitionsFirstElectionIsAwaitedBeyondTheClientsDefaultTimeout() throws Exception {
         staleImage = beforeTopic;
-        send(plain("first")).join();
-        assertThat(electionWait).isGreaterThan(Duration.ofSeconds(3));
+        assertThat(outlastsElection(3_100)).isTrue();
 
         staleImage = null;
         Nodes.await(
                 "the leader's report",
                 () -> cluster.node(1).api().image().partitionsOf(topic).get(0).term() > 0);
-        send(plain("second")).join();
-        assertThat(electionWait).isLessThan(Duration.ofSeconds(3));
+        assertThat(outlastsElection(2_500)).isFalse();
+    }
+
+    private boolean outlastsElection(long millis) {
+        CompletableFuture<Boolean> retries = new CompletableFuture<>();
+        faults.add(produce -> refuse.get()
+                .thenComposeAsync(
+                        first -> refuse.get(), CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS))
+                .thenAccept(retries::complete)
+                .thenCompose(elected -> produce.get()));
+        send(plain("waiting")).join();
+        return retries.join();
     }
 
     @Test
@@ -332,11 +344,12 @@ class MessageSenderTest {
 
     private <T extends Message> CompletableFuture<?> produce(BrokerApi api, Caller caller, Request<T> request) {
         batches.incrementAndGet();
-        electionWait = request.retryFor();
-        // An election on an overloaded machine may take longer than a send waits for it.
-        Request<T> patient = request.withTimeout(Duration.ofSeconds(60));
+        refuse = () -> CompletableFuture.supplyAsync(
+                () -> request.retryIf().test(Failures.of(ErrorCode.NOT_LEADER, "no leader")),
+                task -> caller.later(0, task));
+
         Supplier<CompletableFuture<?>> produce =
-                () -> CompletableFuture.supplyAsync(() -> api.call(caller, patient), task -> caller.later(0, task))
+                () -> CompletableFuture.supplyAsync(() -> api.call(caller, request), task -> caller.later(0, task))
                         .thenCompose(call -> call);
         Fault fault = faults.poll();
         return fault == null ? produce.get() : fault.apply(produce);

@@ -17,6 +17,14 @@ public final class Availability {
         return node != null && !image.sites().servesClients(node);
     }
 
+    /** Whether the partition is in its first election: no leader has reported yet. */
+    public static boolean isNew(MetadataImage image, Topic topic, int number) {
+        return !topic.isRestoring(number)
+                && image.partition(topic.group(number))
+                        .filter(known -> known.term() > 0)
+                        .isEmpty();
+    }
+
     /** Whether it has had a leader, and most of its replicas are on live nodes. */
     public static boolean isAvailable(BrokerApi api, Topic topic, int number) {
         MetadataImage image = api.image();

@@ -40,13 +40,23 @@ public final class MessageSender {
 
     /** The same, but the send fails instead of being stored once its client has {@code givenUp}. That is asked on any thread. */
     public CompletableFuture<Send.Stored> send(Send send, BooleanSupplier givenUp) {
+        return send(send, givenUp, LeaderWait.unknownDeadline());
+    }
+
+    /** The same with a known deadline. A restore takes too long to wait for. */
+    public CompletableFuture<Send.Stored> send(Send send, BooleanSupplier givenUp, LeaderWait wait) {
         int bytes;
         try {
             bytes = check(send);
         } catch (CallFailedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
-        return shard(send.topic().uid(), send.partition()).add(send, bytes, givenUp);
+        return shard(send.topic().uid(), send.partition())
+                .add(
+                        send,
+                        bytes,
+                        givenUp,
+                        send.topic().isRestoring(send.partition()) ? LeaderWait.unknownDeadline() : wait);
     }
 
     /** Commits or rolls back a half message, even if its client has left by then. Completes as {@link #send} does. */

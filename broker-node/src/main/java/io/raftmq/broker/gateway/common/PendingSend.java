@@ -5,4 +5,4 @@ import java.util.function.BooleanSupplier;
 
 /** A send that waits for its batch, with its encoded size. */
 record PendingSend(
-        Send send, int bytes, long queuedNanos, BooleanSupplier givenUp, CompletableFuture<Send.Stored> result) {}
+        Send send, int bytes, LeaderWait leaderWait, BooleanSupplier givenUp, CompletableFuture<Send.Stored> result) {}

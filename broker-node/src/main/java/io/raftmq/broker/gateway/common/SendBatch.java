@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /** Sends to one partition that can share a record batch: the same kind, transaction terms, user and quota. */
 final class SendBatch {
@@ -155,28 +156,28 @@ final class SendBatch {
 
     /** False once a client has given up one of its sends. */
     boolean isWanted() {
-        for (PendingSend pending : sends) {
-            if (pending.givenUp().getAsBoolean()) {
-                return false;
-            }
-        }
-        return true;
+        return !has(pending -> pending.givenUp().getAsBoolean());
     }
 
-    /** Fails the sends that were given up. The others return to the head of their queue, unless they may have been stored. */
-    void dropGivenUp(Throwable why, ArrayDeque<PendingSend> queue) {
+    boolean has(Predicate<PendingSend> condition) {
+        for (PendingSend pending : sends) {
+            if (condition.test(pending)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Fails the sends that have ended. The others return to the head of their queue, unless they may have been stored. */
+    void failOnly(Predicate<PendingSend> ended, Throwable why, ArrayDeque<PendingSend> queue) {
         boolean notStored = why instanceof CallFailedException failed && !failed.outcomeUnknown();
         for (int i = sends.size() - 1; i >= 0; i--) {
             PendingSend pending = sends.get(i);
-            if (notStored && !pending.givenUp().getAsBoolean()) {
+            if (notStored && !ended.test(pending)) {
                 queue.addFirst(pending);
             } else {
                 pending.result().completeExceptionally(why);
             }
         }
-    }
-
-    void fail(Throwable why) {
-        sends.forEach(pending -> pending.result().completeExceptionally(why));
     }
 }

@@ -16,10 +16,8 @@ import io.raftmq.client.wire.proto.QuotaKind;
 import io.raftmq.client.wire.proto.TransactionEnded;
 import io.raftmq.meta.model.PersistentMap;
 import io.raftmq.meta.model.Quota;
-import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -36,12 +34,6 @@ import org.jspecify.annotations.Nullable;
  * be stored after its successor. Owned by one event loop.
  */
 final class SendQueues {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    /** How long a send waits for an election. RocketMQ's clients give up after 3 s, and need time to try another queue. */
-    private static final Duration ELECTION_WAIT = Duration.ofSeconds(2);
-
-    /** A new topic has no other queue to try, and RocketMQ would store the send that creates it. */
-    private static final Duration FIRST_ELECTION_WAIT = Duration.ofSeconds(15);
     /** Forgetting a partition's position only costs it a new epoch. */
     private static final int MAX_POSITIONS = 8_192;
 
@@ -69,8 +61,8 @@ final class SendQueues {
     }
 
     /** From any thread. */
-    CompletableFuture<Send.Stored> add(Send send, int bytes, BooleanSupplier givenUp) {
-        PendingSend pending = new PendingSend(send, bytes, System.nanoTime(), givenUp, new CompletableFuture<>());
+    CompletableFuture<Send.Stored> add(Send send, int bytes, BooleanSupplier givenUp, LeaderWait wait) {
+        PendingSend pending = new PendingSend(send, bytes, wait, givenUp, new CompletableFuture<>());
         GroupId partition = send.topic().group(send.partition());
         loop.execute(() -> {
             ArrayDeque<PendingSend> queue = waiting.get(partition);
@@ -110,7 +102,11 @@ final class SendQueues {
     private CompletableFuture<?> sendBatch(GroupId partition, ArrayDeque<PendingSend> queue) {
         SendBatch batch = SendBatch.take(queue, hasClientQuotas());
         long startNanos = System.nanoTime();
-        return store(partition, batch).whenComplete((response, thrown) -> {
+        LeaderSearch search = new LeaderSearch(
+                batch,
+                queue,
+                Availability.isNew(node.api().image(), batch.first().topic(), partition.partition()));
+        return store(partition, batch, search).whenComplete((response, thrown) -> {
             long tookNanos = System.nanoTime() - startNanos;
             turns.acknowledging(loop, partition, batch.sends(), tookNanos);
             if (thrown == null && batch.first().transaction() != null) {
@@ -121,24 +117,22 @@ final class SendQueues {
                 batch.completeRetries(RetryKeys.results(response.header()), queue);
             } else if (thrown == null) {
                 batch.complete(response.header());
-            } else if (!batch.isWanted()) {
-                batch.dropGivenUp(Futures.cause(thrown), queue);
             } else {
-                batch.fail(Futures.cause(thrown));
-                failOverdue(queue, Futures.cause(thrown));
+                search.failed(Futures.cause(thrown));
             }
         });
     }
 
-    private CompletableFuture<Response<ProduceResponse>> store(GroupId partition, SendBatch batch) {
+    private CompletableFuture<Response<ProduceResponse>> store(
+            GroupId partition, SendBatch batch, LeaderSearch search) {
         Position position = positions.remove(partition);
         if (position == null) {
-            return producerId().thenCompose(id -> produce(partition, batch, new Position(id, epoch++, 0)));
+            return producerId().thenCompose(id -> produce(partition, batch, search, new Position(id, epoch++, 0)));
         }
         return CompletableFuture.completedFuture(position)
-                .thenCompose(next -> produce(partition, batch, next))
+                .thenCompose(next -> produce(partition, batch, search, next))
                 .exceptionallyCompose(thrown ->
-                        isForgotten(thrown) ? store(partition, batch) : CompletableFuture.failedFuture(thrown));
+                        isForgotten(thrown) ? store(partition, batch, search) : CompletableFuture.failedFuture(thrown));
     }
 
     /** Whether the batch was not stored because the partition no longer knows the ones before it, as after a long idle time. */
@@ -148,7 +142,8 @@ final class SendQueues {
                 && (failed.code() == ErrorCode.UNKNOWN_PRODUCER || failed.code() == ErrorCode.SEQUENCE_GAP);
     }
 
-    private CompletableFuture<Response<ProduceResponse>> produce(GroupId partition, SendBatch batch, Position at) {
+    private CompletableFuture<Response<ProduceResponse>> produce(
+            GroupId partition, SendBatch batch, LeaderSearch search, Position at) {
         Send first = batch.first();
         ProduceRequest.Builder header = ProduceRequest.newBuilder()
                 .setTopicUid(partition.topicUid())
@@ -173,8 +168,8 @@ final class SendQueues {
                         caller,
                         Request.of(ApiKey.PRODUCE, header.build())
                                 .withPayload(payload)
-                                .withTimeout(TIMEOUT)
-                                .retryingFor(isNew(first.topic(), partition) ? FIRST_ELECTION_WAIT : ELECTION_WAIT))
+                                .withTimeout(LeaderWait.LONGEST)
+                                .retryingIf(search::continuesAfter))
                 .thenApply(response -> {
                     if (!response.header().getRetryResponse().isEmpty()) {
                         // An earlier delivery of this request may have used the sequence, so a new epoch follows.
@@ -187,33 +182,6 @@ final class SendQueues {
                     }
                     return response;
                 });
-    }
-
-    /** Whether no leader of the partition has reported yet. */
-    private boolean isNew(Topic topic, GroupId partition) {
-        return !topic.isRestoring(partition.partition())
-                && node.api()
-                        .image()
-                        .partition(partition)
-                        .filter(known -> known.term() > 0)
-                        .isEmpty();
-    }
-
-    /** The sends behind a batch that found no leader have waited for the same election. */
-    private static void failOverdue(ArrayDeque<PendingSend> queue, Throwable why) {
-        ErrorCode code = Futures.code(why);
-        if (code != ErrorCode.NOT_LEADER
-                && code != ErrorCode.NOT_READY
-                && code != ErrorCode.TIMED_OUT
-                && code != ErrorCode.NOT_META_LEADER) {
-            return;
-        }
-        long now = System.nanoTime();
-        while (!queue.isEmpty() && now - queue.element().queuedNanos() > ELECTION_WAIT.toNanos()) {
-            queue.remove()
-                    .result()
-                    .completeExceptionally(new CallFailedException(code, String.valueOf(why.getMessage())));
-        }
     }
 
     private CompletableFuture<Long> producerId() {

@@ -160,7 +160,9 @@ final class RoutedCall<T extends Message> {
         if (timeLeft
                 && caller.isOpen()
                 && isTransient(failure)
-                && (request.api().isRepeatable(request.header()) || !unknown)) {
+                && (request.api().isRepeatable(request.header()) || !unknown)
+                && request.retryIf()
+                        .test(failure.toBuilder().setOutcomeUnknown(unknown).build())) {
             caller.later(delayMs, () -> attempt(hinted != Replica.UNKNOWN_NODE ? hinted : nextNode(), unknown));
             return;
         }

@@ -2,12 +2,14 @@ package io.raftmq.broker.gateway.common.lease;
 
 import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.gateway.common.Availability;
 import io.raftmq.broker.gateway.common.FanOut;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
+import io.raftmq.client.wire.proto.StartFrom;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.time.Duration;
@@ -196,6 +198,19 @@ final class Feed {
     boolean isWatched(Source source, long version) {
         Long current = watched.get(source);
         return current != null && current == version;
+    }
+
+    /**
+     * Whether the partition is in its first election, and a receive may end empty without it. It may not if the group starts at the
+     * latest message: an empty response promises all later ones, and the group has no position there yet.
+     */
+    boolean isEmptyUntilElected(Source source) {
+        MetadataImage image = client.image();
+        return (start.earliestIfYoung() || start.from() != StartFrom.START_LATEST)
+                && image.topic(source.topicUid())
+                        .filter(topic -> Availability.isNew(image, topic, source.partition())
+                                && !client.node().api().isUnavailable(topic.group(source.partition())))
+                        .isPresent();
     }
 
     boolean isPaused(Source source) {

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One receive. A single partition is long-polled. Several are asked in turn until one has messages, and those that have none are left
- * to the {@link Feed}'s watches. It ends empty only if each partition has said that it has nothing, or the consumer has no room.
+ * to the {@link Feed}'s watches. It ends empty only if each partition has said that it has nothing or is in its first election,
+ * or the consumer has no room.
  * Owned by the client's event loop.
  */
 public final class Receive {
@@ -59,6 +60,9 @@ public final class Receive {
     private final Map<String, Long> versions = new HashMap<>();
     /** Reported only if no other partition has messages, and their own has not answered since. */
     private final Map<Source, Throwable> failures = new HashMap<>();
+
+    /** The partitions whose last failure only means that they have had no leader yet, and so no messages. */
+    private final Set<Source> electing = new HashSet<>();
 
     private @Nullable ScheduledFuture<?> alarm;
     private long askedAtMs;
@@ -163,12 +167,12 @@ public final class Receive {
             ask(part, room, feed.parts().size() == 1 ? Math.max(0, Math.min(leftMs, MAX_POLL_MS)) : 0, leftMs);
         } else if (leftMs > 0) {
             park(leftMs);
+        } else if (leftMs + demand.graceMs() > 0 && failures.values().stream().anyMatch(Receive::isBrief)) {
+            park(leftMs + demand.graceMs());
         } else {
+            failures.keySet().removeAll(electing);
             if (failures.isEmpty()) {
                 feed.archiveOutage().ifPresentOrElse(this::failForArchive, this::cancel);
-            } else if (leftMs + demand.graceMs() > 0
-                    && failures.values().stream().anyMatch(Receive::isBrief)) {
-                park(leftMs + demand.graceMs());
             } else {
                 fail(failures.values().iterator().next());
             }
@@ -277,6 +281,11 @@ public final class Receive {
     private void failed(Source source, Throwable thrown) {
         ErrorCode code = Futures.code(thrown);
         failures.put(source, thrown);
+        if (isBrief(thrown) && feed.isEmptyUntilElected(source)) {
+            electing.add(source);
+        } else {
+            electing.remove(source);
+        }
         boolean mayPass = isBrief(thrown)
                 || code == ErrorCode.QUOTA_EXCEEDED
                 || code == ErrorCode.DAMAGED_DATA

@@ -51,7 +51,7 @@ final class IdempotentSender {
         GatewayRetryKey key =
                 RetryKeys.of(send, send.clientId() + "/" + first.deliverAtMs()).build();
         if (first.messageGroup() != null) {
-            return sender.send(send.with(send.partition(), key), rpc::isGivenUp);
+            return sender.send(send.with(send.partition(), key), rpc::isGivenUp, SendHandler.leaderWait(rpc));
         }
         List<Integer> own = SdkIds.partitions(send.clientId(), Objects.requireNonNull(first.uniqueId()), send.topic());
         int partition = own.stream()
@@ -72,7 +72,7 @@ final class IdempotentSender {
 
     /** A partition that stays without a leader or has no room is passed over, although it may hold an earlier attempt. */
     private CompletableFuture<Send.Stored> store(Rpc rpc, Send send, int attempt) {
-        return sender.send(send, rpc::isGivenUp)
+        return sender.send(send, rpc::isGivenUp, SendHandler.leaderWait(rpc, attempt))
                 .exceptionallyComposeAsync(
                         thrown -> SendHandler.mayRetry(rpc, thrown, attempt)
                                 ? store(

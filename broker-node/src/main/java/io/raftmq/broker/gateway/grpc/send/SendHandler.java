@@ -6,6 +6,7 @@ import io.raftmq.broker.config.SendSettings;
 import io.raftmq.broker.gateway.common.CheckTerms;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.common.LeaderWait;
 import io.raftmq.broker.gateway.common.MessageSender;
 import io.raftmq.broker.gateway.common.Send;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
@@ -151,13 +152,13 @@ final class SendHandler {
         }
         if (key != null) {
             // No retry here: it could overtake a later send of the same message group.
-            return sender.send(asked, rpc::isGivenUp).thenApply(stored -> response(asked, stored));
+            return sender.send(asked, rpc::isGivenUp, leaderWait(rpc)).thenApply(stored -> response(asked, stored));
         }
         Publisher publisher = Publisher.of(client);
         AtomicInteger turns = publisher.turn(topic);
         int turn = turns.get();
         Send send = new Send(topic, publisher.partition(topic, turn), records, terms, client.user(), client.id());
-        return sender.send(send, rpc::isGivenUp)
+        return sender.send(send, rpc::isGivenUp, leaderWait(rpc, attempt))
                 .handle((stored, thrown) -> {
                     turns.compareAndSet(turn, turn + 1);
                     if (thrown != null) {
@@ -170,6 +171,16 @@ final class SendHandler {
                                 ? store(rpc, topic, records, terms, attempt + 1)
                                 : CompletableFuture.failedFuture(thrown),
                         client.loop());
+    }
+
+    /** For a send that is bound to its partition. */
+    static LeaderWait leaderWait(Rpc rpc) {
+        return leaderWait(rpc, MAX_ATTEMPTS);
+    }
+
+    /** The last attempt gets all the time that is left. */
+    static LeaderWait leaderWait(Rpc rpc, int attempt) {
+        return LeaderWait.until(rpc.remainingMs(Long.MAX_VALUE), attempt < MAX_ATTEMPTS);
     }
 
     /** A send that found no leader or no room, and was certainly not stored, goes to another partition. */

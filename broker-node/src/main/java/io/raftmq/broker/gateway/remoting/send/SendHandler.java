@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.api.InflatedBodies;
 import io.raftmq.broker.config.SendSettings;
+import io.raftmq.broker.gateway.common.LeaderWait;
 import io.raftmq.broker.gateway.common.Send;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.BodyCompression;
@@ -127,9 +128,12 @@ final class SendHandler implements CommandHandler {
                 exchange.connection().clientId());
         CopyRecorder recorder =
                 CopyRecorder.ofSend(context.node(), exchange, header).orElse(null);
+        // Nobody repeats a one-way send, or learns that it has failed.
+        LeaderWait wait =
+                exchange.request().isOneWay() ? LeaderWait.until(Long.MAX_VALUE, false) : LeaderWait.unknownDeadline();
         CompletableFuture<Send.Stored> result = SendAttempt.suits(exchange, header, send)
                 ? new SendAttempt(context, unanswered, exchange, header, send).store()
-                : context.sender().send(send, exchange.givenUp(header.bornMs()));
+                : context.sender().send(send, exchange.givenUp(header.bornMs()), wait);
         if (recorder != null) {
             result = recorder.record(topic, result);
         }
