@@ -37,7 +37,7 @@ public final class Scheduler {
     private static final Map<Long, Task> TASKS = new ConcurrentHashMap<>();
     private static final Queue<Runnable> FROM_OUTSIDE = new ConcurrentLinkedQueue<>();
     private static final List<Task> READY = new ArrayList<>();
-    private static final List<Task> MONITOR_HOLDERS = new ArrayList<>();
+    private static final HeldMonitors HELD = new HeldMonitors();
     private static final TreeSet<Task> TIMERS = new TreeSet<>(
             (a, b) -> a.deadline == b.deadline ? Integer.compare(a.id, b.id) : Long.compare(a.deadline, b.deadline));
     private static final Random RANDOM = new Random(SEED);
@@ -196,12 +196,7 @@ public final class Scheduler {
 
     /** Only a thread that gave up its turn inside a monitor can hold it against the running thread. */
     public static boolean isHeldByAnother(Object monitor) {
-        for (int i = 0; i < MONITOR_HOLDERS.size(); i++) {
-            if (MONITOR_HOLDERS.get(i).holds(monitor)) {
-                return true;
-            }
-        }
-        return false;
+        return HELD.contains(monitor);
     }
 
     private static void suspend(Task task, Task.State state, long deadline) {
@@ -221,9 +216,7 @@ public final class Scheduler {
     }
 
     static void passTurnFrom(Task task) {
-        if (!task.monitors.isEmpty()) {
-            MONITOR_HOLDERS.add(task);
-        }
+        HELD.addThoseOf(task);
         passTurn();
     }
 
@@ -269,9 +262,7 @@ public final class Scheduler {
             Jdk.awaitDeath(exiting); // or isAlive would depend on the host's speed
             exiting = null;
         }
-        if (!task.monitors.isEmpty()) {
-            MONITOR_HOLDERS.remove(task);
-        }
+        HELD.removeThoseOf(task);
         if (task.interrupted) {
             task.interrupted = false;
             Jdk.setInterrupt(task.thread);
