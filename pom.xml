@@ -91,6 +91,8 @@
     <test.jvm.platform />
     <!-- Otherwise Surefire walks the stack for every line that a test logs. -->
     <surefire.stackTraceMaxFrames>0</surefire.stackTraceMaxFrames>
+    <!-- A commit whose files are known to be formatted, and need no check. CI sets it. -->
+    <spotless.since>NONE</spotless.since>
     <!-- Set by JaCoCo in the profile "coverage". -->
     <jacoco.args />
     <!-- Set by the profile "prebuilt". -->
@@ -539,6 +541,7 @@
             <artifactId>spotless-maven-plugin</artifactId>
             <version>${spotless.version}</version>
             <configuration>
+              <ratchetFrom>${spotless.since}</ratchetFrom>
               <java>
                 <includes>
                   <include>src/main/java/**/*.java</include>

@@ -4,9 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -19,17 +17,15 @@ import org.w3c.dom.Node;
 import org.w3c.dom.NodeList;
 
 /**
- * Summarizes the reports in DIRECTORY/JOB/MODULE/*-reports, and exits with 1 if a test failed or a test class has no report.
- * Usage, in the repository's root: {@code java .ci/TestReport.java DIRECTORY}
+ * Summarizes the test reports of all modules, and exits with 1 if a test failed or a test class has no report.
+ * Usage, in the repository's root: {@code java .ci/TestReport.java}
  */
 public final class TestReport {
-    private static final int SLOWEST = 25;
+    private static final boolean RELEASE = !System.getenv().getOrDefault("CI_RELEASE", "").isEmpty();
     private static final int TRACE_LINES = 40;
     private static final Pattern TEST_SOURCE = Pattern.compile("\\./(.+)/src/test/java/(.+(?:Test|IT))\\.java");
 
-    /** By module and class. */
-    private final Map<String, Double> seconds = new HashMap<>();
-
+    private final List<Path> modules = new ArrayList<>();
     private final Set<String> unreported = new TreeSet<>();
     private final List<String> failed = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
@@ -38,14 +34,9 @@ public final class TestReport {
     public static void main(String[] arguments) throws Exception {
         TestReport report = new TestReport();
         report.findTestClasses(new File("."));
-        Path directory = Path.of(arguments[0]);
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted().toList()) {
-                if (file.getFileName().toString().matches("TEST-.*\\.xml")) {
-                    Path relative = directory.relativize(file);
-                    report.read(relative.subpath(1, relative.getNameCount() - 2).toString(), file);
-                }
-            }
+        for (Path module : report.modules) {
+            report.readAll(module, module.resolve("target/surefire-reports"));
+            report.readAll(module, module.resolve("target/failsafe-reports"));
         }
         report.print();
         System.exit(report.failed.isEmpty() && report.unreported.isEmpty() ? 0 : 1);
@@ -56,10 +47,12 @@ public final class TestReport {
             Matcher source = TEST_SOURCE.matcher(file.getPath());
             if (file.isDirectory() && !file.getName().matches("target|node_modules|\\.git")) {
                 findTestClasses(file);
-            } else if (source.matches() && !isAbstract(file)) {
+            } else if (file.getName().equals("pom.xml")) {
+                modules.add(directory.toPath().normalize());
+            } else if (source.matches() && mustRun(file)) {
                 String name = source.group(1) + " " + source.group(2).replace('/', '.');
                 unreported.add(name);
-                if (!name.contains(".v5.")) {
+                if (RELEASE && !name.contains(".v5.")) {
                     // The module client-4 compiles the other tests of client-5 too.
                     unreported.add(name.replace("/client-5 ", "/client-4 "));
                 }
@@ -67,8 +60,19 @@ public final class TestReport {
         }
     }
 
-    private static boolean isAbstract(File source) throws IOException {
-        return Files.readAllLines(source.toPath()).stream().anyMatch(line -> line.matches("(public )?abstract .*"));
+    private static boolean mustRun(File source) throws IOException {
+        return Files.readAllLines(source.toPath()).stream()
+                .noneMatch(line -> line.matches("(public )?abstract .*") || (!RELEASE && line.startsWith("@Tag(\"release\")")));
+    }
+
+    private void readAll(Path module, Path directory) throws Exception {
+        try (Stream<Path> files = Files.exists(directory) ? Files.walk(directory) : Stream.empty()) {
+            for (Path file : files.sorted().toList()) {
+                if (file.getFileName().toString().matches("TEST-.*\\.xml")) {
+                    read(module.toString(), file);
+                }
+            }
+        }
     }
 
     private void read(String module, Path file) throws Exception {
@@ -76,8 +80,6 @@ public final class TestReport {
                 .newDocumentBuilder()
                 .parse(file.toFile())
                 .getDocumentElement();
-        double time = Double.parseDouble(suite.getAttribute("time").replace(",", ""));
-        seconds.merge(module + " " + suite.getAttribute("name"), time, Double::sum);
         NodeList tests = suite.getElementsByTagName("testcase");
         for (int i = 0; i < tests.getLength(); i++) {
             Element test = (Element) tests.item(i);
@@ -108,13 +110,6 @@ public final class TestReport {
     }
 
     private void print() {
-        section(
-                "Slowest classes",
-                seconds.entrySet().stream()
-                        .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
-                        .limit(SLOWEST)
-                        .map(entry -> "%5.0f s  %s".formatted(entry.getValue(), entry.getKey()))
-                        .toList());
         section("Skipped tests", skipped);
         section("FAILED: classes that ran in no job (see .ci/jobs)", unreported);
         section("FAILED tests", failed);
