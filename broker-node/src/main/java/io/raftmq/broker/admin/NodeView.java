@@ -2,6 +2,7 @@ package io.raftmq.broker.admin;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.gateway.FrontEnd;
 import io.raftmq.broker.gateway.FrontEnds;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.monitor.stats.Stats;
@@ -17,6 +18,7 @@ import io.raftmq.broker.request.quota.Quotas;
 import io.raftmq.client.wire.text.Counts;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.placement.Repair;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
@@ -67,6 +69,9 @@ public record NodeView(
         if (!known) {
             reasons.add("not registered with the metadata group");
         }
+        if (known && gatewaysAwaitInitialNodes()) {
+            reasons.add("RocketMQ clients are refused until all initial nodes have registered");
+        }
         if (meta.leader().isEmpty()) {
             reasons.add("the metadata group has no known leader");
         }
@@ -89,6 +94,14 @@ public record NodeView(
                     "replicas are still catching up with their leaders"));
         }
         return reasons;
+    }
+
+    /** The last registration in a new cluster sets the feature level that the gateways need. */
+    private boolean gatewaysAwaitInitialNodes() {
+        var image = meta.image();
+        return image.featureLevel() < FeatureLevel.INTEGRITY
+                && frontEnds.all().stream().anyMatch(FrontEnd::isOn)
+                && image.nodes().values().stream().anyMatch(node -> !node.registered());
     }
 
     /** Replicas here that know no leader. */
