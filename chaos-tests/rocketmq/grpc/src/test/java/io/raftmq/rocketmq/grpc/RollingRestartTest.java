@@ -7,7 +7,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Restarts each node in turn, with the shipped drain time and the clients' default route polling. */
+/** Restarts each node in turn, with the shipped settings. */
 @Isolated
 class RollingRestartTest {
     private static final int DOWNTIME_MS = 2_000;

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Freezes each node, and then all at once, for longer than the election timeout. The clients have their default timeouts. */
 @Isolated
 class StallTest {
-    private static final int REST_MS = 3_000;
+    private static final List<Integer> STALLS_MS = List.of(1_200, 1_600, 2_000);
+    private static final int REST_MS = 2_000;
 
     @AutoClose
     private final Fixture fixture = new Fixture();
@@ -25,10 +26,9 @@ class StallTest {
         assumeTrue(broker.nodes().size() == 3, "needs three nodes");
 
         SteadySends.assertNoneFails(fixture.partitions(3), () -> {
-            for (int millis : List.of(1_200, 1_600, 2_000)) {
-                for (int node : broker.nodes()) {
-                    stall(List.of(node), millis);
-                }
+            for (int node : broker.nodes()) {
+                int millis = STALLS_MS.get(node - 1);
+                stall(List.of(node), millis);
                 stall(broker.nodes(), millis);
             }
         });

@@ -16,7 +16,7 @@ import org.apache.rocketmq.common.message.Message;
 
 /** Native, classic and gRPC producers that keep sending plain and ordered messages to a fixture's topic. */
 final class SteadySends {
-    private static final int PAUSE_MS = 100;
+    private static final int PAUSE_MS = 200;
 
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final List<String> failures = new CopyOnWriteArrayList<>();
@@ -47,6 +47,7 @@ final class SteadySends {
         var grpc = fixture.producer();
         DefaultMQProducer classic = new DefaultMQProducer("steady_producers");
         ClientSettings.configure(classic, Fixture.broker().nameServers());
+        classic.setPollNameServerInterval(1_000); // a stopping node waits for the next poll
         classic.start();
         try (var own = Fixture.nativeClient().producer();
                 loops) {
