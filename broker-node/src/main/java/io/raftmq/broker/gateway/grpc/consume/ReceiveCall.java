@@ -1,6 +1,5 @@
 package io.raftmq.broker.gateway.grpc.consume;
 
-import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.lease.Demand;
@@ -13,6 +12,7 @@ import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Lease;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 /** One ReceiveMessage call. Owned by the client's event loop. */
 record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
     private static final StatusOnly EMPTY = Statuses.only(Statuses.of(Code.MESSAGE_NOT_FOUND, "no new message"));
-private static final long MAX_BUSY_DELAY_MS = 1_000;
+    private static final long MAX_BUSY_DELAY_MS = 1_000;
 
     /** Completes once the call is answered, or fails with what to answer. */
     CompletableFuture<Void> run() {
@@ -73,20 +73,26 @@ private static final long MAX_BUSY_DELAY_MS = 1_000;
                     if (leased.isPresent()) {
                         return encode(leased.get()).thenAccept(delivery -> deliver(leased.get(), delivery));
                     }
-                    rpc.respond(EMPTY); return CompletableFuture.completedFuture(null); }).exceptionallyCompose(this::delayIfBusy); }
+                    rpc.respond(EMPTY);
+                    return CompletableFuture.completedFuture(null);
+                })
+                .exceptionallyCompose(this::delayIfBusy);
+    }
 
-/** The protocol has no retry hint, and a push consumer repeats a busy receive after 20 ms, so the refusal itself waits. */
-private CompletableFuture<Void> delayIfBusy(Throwable thrown) {
-if (!(terms.isPush() && Futures.cause(thrown) instanceof CallFailedException failed && failed.code() == ErrorCode.BUSY)) {
-return CompletableFuture.failedFuture(thrown);
-}
-long limitMs = Math.min(MAX_BUSY_DELAY_MS, rpc.remainingMs(Long.MAX_VALUE) / 2);
-CompletableFuture<Void> refusal = new CompletableFuture<>();
-Runnable refuse = () -> refusal.completeExceptionally(thrown);
-var unused = rpc.client().later(Math.min(failed.failure().getRetryAfterMs(), limitMs), refuse);
-rpc.onStop(refuse);
-return refusal;
-}
+    /** The protocol has no retry hint, and a push consumer repeats a busy receive after 20 ms, so the refusal itself waits. */
+    private CompletableFuture<Void> delayIfBusy(Throwable thrown) {
+        if (!(terms.isPush()
+                && Futures.cause(thrown) instanceof CallFailedException failed
+                && failed.code() == ErrorCode.BUSY)) {
+            return CompletableFuture.failedFuture(thrown);
+        }
+        long limitMs = Math.min(MAX_BUSY_DELAY_MS, rpc.remainingMs(Long.MAX_VALUE) / 2);
+        CompletableFuture<Void> refusal = new CompletableFuture<>();
+        Runnable refuse = () -> refusal.completeExceptionally(thrown);
+        var unused = rpc.client().later(Math.min(failed.failure().getRetryAfterMs(), limitMs), refuse);
+        rpc.onStop(refuse);
+        return refusal;
+    }
 
     /** If this fails, the leases run out and count as attempts, so a corrupt batch ends as dead letters. */
     private CompletableFuture<Delivery> encode(Leased leased) {
