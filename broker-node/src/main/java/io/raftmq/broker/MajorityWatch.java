@@ -13,6 +13,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
+import io.raftmq.store.threads.Periodic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -54,7 +55,7 @@ final class MajorityWatch implements AutoCloseable {
     }
 
     void start() {
-        var unused = thread.scheduleWithFixedDelay(this::check, 0, Majority.CHECK_MS, TimeUnit.MILLISECONDS);
+        Periodic.start(thread, this::check, 0, Majority.CHECK_MS, TimeUnit.MILLISECONDS);
     }
 
     /** Whether clients have a node to go to when this one stops. */

@@ -3,18 +3,16 @@ package io.raftmq.store;
 import io.netty.resolver.AddressResolver;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.InetNameResolver;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Promise;
+import io.raftmq.store.threads.IdlePools;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** Looks host names up as the machine does, but not on an event loop, which a slow name server would hold up. */
 final class HostNames extends AddressResolverGroup<InetSocketAddress> {
@@ -22,17 +20,7 @@ final class HostNames extends AddressResolverGroup<InetSocketAddress> {
     private static final long KEEP_ALIVE_SECONDS = 10;
 
     /** Its queue is bounded by the links that are being connected. */
-    private final ThreadPoolExecutor lookups = new ThreadPoolExecutor(
-            LOOKUPS,
-            LOOKUPS,
-            KEEP_ALIVE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("host-names", true));
-
-    HostNames() {
-        lookups.allowCoreThreadTimeOut(true);
-    }
+    private final ThreadPoolExecutor lookups = IdlePools.create("host-names", LOOKUPS, KEEP_ALIVE_SECONDS);
 
     @Override
     protected AddressResolver<InetSocketAddress> newResolver(EventExecutor loop) {

@@ -5,6 +5,7 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterUserRequest;
 import io.raftmq.meta.model.User;
 import io.raftmq.meta.runtime.MetadataService;
+import io.raftmq.store.threads.Periodic;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ public final class SecretResealer {
     public static void start(Access access, MetadataService meta, ScheduledExecutorService timer) {
         if (access.key() != null) {
             SecretResealer resealer = new SecretResealer(access.seal(), meta);
-            var unused = timer.scheduleWithFixedDelay(resealer::round, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+            Periodic.start(timer, resealer::round, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
         }
     }
 

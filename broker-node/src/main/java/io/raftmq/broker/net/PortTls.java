@@ -5,19 +5,17 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.Listener;
 import io.raftmq.broker.config.Setting;
 import io.raftmq.client.wire.tls.RenewedIdentity;
 import io.raftmq.client.wire.tls.TlsSide;
+import io.raftmq.store.threads.IdlePools;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -47,15 +45,7 @@ public final class PortTls implements AutoCloseable {
     }
 
     private static ThreadPoolExecutor threads(String name, int count) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                count,
-                count,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory(name, true));
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+        return IdlePools.create(name, count, IDLE_SECONDS);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.raftmq.broker.api.Failures;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.store.EventLoops;
+import io.raftmq.store.threads.Periodic;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -80,8 +81,7 @@ public final class ProcessPauses implements AutoCloseable {
     /** Uses a thread of its own, so that a busy event loop does not count as a pause. */
     public synchronized void start(LongSupplier overloadSlackMillis) {
         ticker = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-pauses", true));
-        var unused = ticker.scheduleWithFixedDelay(
-                () -> tick(overloadSlackMillis.getAsLong()), 0, TICK_MS, TimeUnit.MILLISECONDS);
+        Periodic.start(ticker, () -> tick(overloadSlackMillis.getAsLong()), 0, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     synchronized void tick(long slackMillis) {

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.raftmq.broker.api.Recipient;
+import io.raftmq.store.threads.Periodic;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +34,8 @@ final class StalledReaderCloser extends ChannelOutboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        var ticks = ctx.executor().scheduleWithFixedDelay(() -> tick(ctx), 1, 1, TimeUnit.SECONDS);
-        ctx.channel().closeFuture().addListener(closed -> ticks.cancel(false));
+        Periodic ticks = Periodic.start(ctx.executor(), () -> tick(ctx), 1, 1, TimeUnit.SECONDS);
+        ctx.channel().closeFuture().addListener(closed -> ticks.cancel());
     }
 
     @Override

@@ -18,11 +18,11 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicAttributes;
 import io.raftmq.meta.model.TopicConfig;
+import io.raftmq.store.threads.Periodic;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,14 +41,14 @@ public final class DrainedTopics implements AutoCloseable {
     private final int replicaLimit;
     private final EventLoop loop;
     private final Deque<Topic> unvisited = new ArrayDeque<>();
-    private final ScheduledFuture<?> rounds;
+    private final Periodic rounds;
 
     public DrainedTopics(GatewayServices node, Partitions partitions, ScheduledExecutorService timer) {
         this.node = node;
         this.partitions = partitions;
         replicaLimit = node.config().limits().replicaLimit();
         loop = node.loops().next();
-        rounds = timer.scheduleWithFixedDelay(this::round, ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
+        rounds = Periodic.start(timer, this::round, ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
     }
 
     private void round() {
@@ -140,6 +140,6 @@ public final class DrainedTopics implements AutoCloseable {
 
     @Override
     public void close() {
-        rounds.cancel(false);
+        rounds.cancel();
     }
 }

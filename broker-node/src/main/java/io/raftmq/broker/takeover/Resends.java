@@ -1,7 +1,6 @@
 package io.raftmq.broker.takeover;
 
 import com.google.protobuf.MessageLite;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Failures;
@@ -29,16 +28,15 @@ import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.record.FeatureLevel;
+import io.raftmq.store.threads.IdlePools;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -64,20 +62,13 @@ public final class Resends implements AutoCloseable {
     private final PartitionLookup partitions;
     private final StoryCounters counters;
     private final TakeoverService service;
-    private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            1,
-            TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(MAX_QUEUED),
-            new DefaultThreadFactory("resend", true));
+    private final ThreadPoolExecutor workers = IdlePools.create("resend", THREADS, 60, MAX_QUEUED);
 
     public Resends(GatewayServices gateway, NodeServices node, TakeoverService service) {
         this.calls = new NodeCalls(gateway);
         this.partitions = PartitionLookup.of(node);
         this.counters = node.counters().stories();
         this.service = service;
-        workers.allowCoreThreadTimeOut(true);
     }
 
     /** A copy of the table in which those two APIs pass through here. */

@@ -10,31 +10,28 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.PersistentMap;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.threads.Periodic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Works off the {@link Backlog}s of groups that have a dead-letter topic, that have changed between classic and other consumers, or
  * whose dead letters have a reader of the other kind, in the partitions that this node leads. Its threads exist only while it has work.
  */
 public final class TakeoverService implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(TakeoverService.class);
     private static final long ROUND_MS = 500;
 
     private final Partitions partitions;
     private final boolean popByDefault;
     private final NodeCalls calls;
     private final TransferPool pool;
-    private final ScheduledFuture<?> ticks;
+    private final Periodic ticks;
 
     private PersistentMap<String, ConsumerGroup> scanned = PersistentMap.empty();
     private PersistentMap<?, ?> scannedTopics = PersistentMap.empty();
@@ -47,16 +44,7 @@ public final class TakeoverService implements AutoCloseable {
         this.popByDefault = node.config().startupValues().popsByDefault();
         this.calls = new NodeCalls(node);
         this.pool = new TransferPool(calls, node.refusals());
-        this.ticks = timer.scheduleWithFixedDelay(this::tick, ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
-    }
-
-    /** An exception would cancel the schedule. */
-    private void tick() {
-        try {
-            findWork();
-        } catch (RuntimeException e) {
-            LOG.error("cannot list the retries and dead letters to transfer", e);
-        }
+        this.ticks = Periodic.start(timer, this::findWork, ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
     }
 
     @SuppressWarnings("ReferenceEquality") // an unchanged map is the same object
@@ -169,7 +157,7 @@ public final class TakeoverService implements AutoCloseable {
 
     @Override
     public void close() {
-        ticks.cancel(false);
+        ticks.cancel();
         pool.close();
     }
 }

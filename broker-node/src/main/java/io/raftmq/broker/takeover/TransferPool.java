@@ -1,16 +1,15 @@
 package io.raftmq.broker.takeover;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.metrics.HiddenRefusals;
 import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.threads.IdlePools;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -34,14 +33,7 @@ final class TransferPool implements AutoCloseable {
     private final HiddenRefusals refusals;
 
     /** Its queue holds each backlog at most once. */
-    private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            1,
-            TimeUnit.MINUTES,
-            new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("takeover", true),
-            new ThreadPoolExecutor.DiscardPolicy());
+    private final ThreadPoolExecutor workers = IdlePools.create("takeover", THREADS, 60);
 
     private final Set<Key> submitted = ConcurrentHashMap.newKeySet();
     private final Map<Key, Failing> failing = new ConcurrentHashMap<>();
@@ -59,7 +51,7 @@ final class TransferPool implements AutoCloseable {
         this.calls = calls;
         this.refusals = refusals;
         this.transfers = new Transfers(calls, refusals);
-        workers.allowCoreThreadTimeOut(true);
+        workers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** Replaces the backlogs, and starts those that neither run nor rest. */

@@ -147,6 +147,7 @@ final class ArchitectureTest {
                             "io.raftmq.meta..",
                             "io.raftmq.client.wire..",
                             "io.raftmq.store",
+                            "io.raftmq.store.threads",
                             "com.google.protobuf..",
                             "org.slf4j..",
                             "org.jspecify..",
@@ -194,6 +195,21 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ROCKSDB_TYPES_STAY_IN_THEIR_PACKAGE = only(ours("store.state.."), "org.rocksdb..");
+
+    @ArchTest
+    static final ArchRule PERIODIC_TASKS_SURVIVE_THEIR_FAILURES = noClasses()
+            .that()
+            .resideInAnyPackage(ours("broker..", "meta..", "store..", "client.."))
+            .and()
+            .resideOutsideOfPackage("io.raftmq.store.threads")
+            .and()
+            .doNotHaveSimpleName("RetryScheduler") // passes on JRaft's own calls
+            .should()
+            .accessTargetWhere(describe(
+                    "schedules a periodic task",
+                    access -> access.getName().equals("scheduleWithFixedDelay")
+                            || access.getName().equals("scheduleAtFixedRate")))
+            .because("an exception silently cancels such a task: use Periodic");
 
     @ArchTest
     static final ArchRule STATE_MACHINES_ARE_PURE = noClasses()

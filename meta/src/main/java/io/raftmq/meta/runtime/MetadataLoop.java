@@ -1,5 +1,6 @@
 package io.raftmq.meta.runtime;
 
+import io.raftmq.store.threads.Periodic;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -42,8 +43,7 @@ final class MetadataLoop implements Executor, AutoCloseable {
 
     /** Runs a task again and again. */
     void every(Duration period, Runnable task) {
-        var unused = thread.scheduleWithFixedDelay(
-                () -> run(task), period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+        Periodic.start(thread, task, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Runs what is queued, and ends. */

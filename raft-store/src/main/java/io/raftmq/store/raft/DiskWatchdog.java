@@ -1,6 +1,7 @@
 package io.raftmq.store.raft;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.store.threads.Periodic;
 import io.raftmq.store.transport.liveness.DiskHealth;
 import io.raftmq.store.transport.net.DiskReport;
 import java.util.Collection;
@@ -29,17 +30,7 @@ final class DiskWatchdog implements AutoCloseable {
         this.groups = groups;
         this.thread = Executors.newSingleThreadScheduledExecutor(
                 new DefaultThreadFactory("raft-" + host.options().self().port() + "-disk", true));
-        var unused = thread.scheduleWithFixedDelay(this::guarded, SAMPLE_MILLIS, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private void guarded() {
-        try {
-            sample();
-        } catch (RuntimeException | Error e) { // it would end the schedule silently
-            if (!thread.isShutdown()) {
-                LOG.error("{}: checking the disk failed", host.options().self(), e);
-            }
-        }
+        Periodic.start(thread, this::sample, SAMPLE_MILLIS, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void sample() {

@@ -8,6 +8,7 @@ import io.raftmq.store.commitlog.LogRepair;
 import io.raftmq.store.commitlog.api.LogFullException;
 import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.raft.EntryFetch.Status;
+import io.raftmq.store.threads.Periodic;
 import io.raftmq.store.transport.RaftTransport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -188,8 +189,7 @@ final class EntryRepairs implements AutoCloseable {
         });
         if (!sweeping) {
             sweeping = true;
-            var unused = threads.scheduleWithFixedDelay(
-                    this::retryDue, FIRST_RETRY_NANOS, FIRST_RETRY_NANOS, TimeUnit.NANOSECONDS);
+            Periodic.start(threads, this::retryDue, FIRST_RETRY_NANOS, FIRST_RETRY_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 

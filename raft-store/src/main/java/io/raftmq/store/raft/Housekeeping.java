@@ -1,11 +1,11 @@
 package io.raftmq.store.raft;
 
 import io.raftmq.store.state.StateStore;
+import io.raftmq.store.threads.Periodic;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -71,16 +71,13 @@ final class Housekeeping implements AutoCloseable {
     }
 
     private void every(long millis, Runnable work) {
-        // The future ends only with the clock: what the work throws is caught where it is thrown.
-        ScheduledFuture<?> unused =
-                clock.scheduleWithFixedDelay(() -> guarded(work), millis, millis, TimeUnit.MILLISECONDS);
+        Periodic.start(clock, work, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     private void guarded(Runnable work) {
         try {
             work.run();
         } catch (RuntimeException | Error e) {
-            // It would end the schedule without a word.
             LOG.error("{}: housekeeping failed and will be retried", node, e);
         }
     }

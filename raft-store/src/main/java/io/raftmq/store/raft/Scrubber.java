@@ -5,6 +5,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.ScrubFinding;
 import io.raftmq.store.ScrubReport;
 import io.raftmq.store.ScrubStep;
+import io.raftmq.store.threads.Periodic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,8 +63,7 @@ public final class Scrubber {
         requirePositive(bytesPerSecond);
         scheduledRate = bytesPerSecond;
         thread.execute(() -> save(progress));
-        var unused = thread.scheduleWithFixedDelay(
-                () -> beginIfDue(interval), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        Periodic.start(thread, () -> beginIfDue(interval), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Ends each pass with this step. */

@@ -1,8 +1,7 @@
 package io.raftmq.store.transport;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.store.threads.IdlePools;
 import io.raftmq.store.transport.liveness.ElectionDirector;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -43,15 +42,7 @@ final class Lanes implements AutoCloseable {
     }
 
     private static ThreadPoolExecutor lane(int port, String name, int threads) {
-        ThreadPoolExecutor lane = new ThreadPoolExecutor(
-                threads,
-                threads,
-                KEEP_ALIVE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("raft-" + port + "-" + name, true));
-        lane.allowCoreThreadTimeOut(true);
-        return lane;
+        return IdlePools.create("raft-" + port + "-" + name, threads, KEEP_ALIVE_SECONDS);
     }
 
     /** Lets what is queued run out, 1 s at most, then interrupts. */

@@ -1,10 +1,8 @@
 package io.raftmq.store.transport;
 
 import com.alipay.sofa.jraft.rpc.RpcUtils;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.LinkedBlockingQueue;
+import io.raftmq.store.threads.IdlePools;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * JRaft sends heartbeats and tries again to replicate from a pool that refuses what finds none of its hundred threads free.
@@ -20,14 +18,7 @@ final class Overflow {
 
     /** To be called before JRaft is used. The queue holds a step or two for each replicator at most. */
     static void taken() {
-        ThreadPoolExecutor waiting = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("raft-overflow", true));
-        waiting.allowCoreThreadTimeOut(true);
+        ThreadPoolExecutor waiting = IdlePools.create("raft-overflow", THREADS, IDLE_SECONDS);
         try {
             ThreadPoolExecutor pool = (ThreadPoolExecutor)
                     JraftPatches.field(RpcUtils.class, "RPC_CLOSURE_EXECUTOR").get(null);

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.store.EventLoops;
+import io.raftmq.store.threads.Periodic;
 import io.raftmq.store.transport.liveness.ElectionDirector;
 import io.raftmq.store.transport.liveness.NodeLiveness;
 import io.raftmq.store.transport.liveness.Overload;
@@ -25,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -60,7 +60,7 @@ public final class RaftTransport implements AutoCloseable {
 
     private final ElectionDirector elections;
     private final ScheduledThreadPoolExecutor clock;
-    private final ScheduledFuture<?> housekeeping;
+    private final Periodic housekeeping;
     private final PeerRequests peerRequests = new PeerRequests(this);
     private final Map<NodeAddress, RetryPace> retryPaces = new ConcurrentHashMap<>();
     private final Map<NodeAddress, RetryPace> busyRetryPaces = new ConcurrentHashMap<>();
@@ -86,8 +86,8 @@ public final class RaftTransport implements AutoCloseable {
                 lanes.common);
         this.clock =
                 new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("raft-" + self.port() + "-clock", true));
-        this.housekeeping = clock.scheduleWithFixedDelay(
-                this::closeIdleLinks, HOUSEKEEPING_SECONDS, HOUSEKEEPING_SECONDS, TimeUnit.SECONDS);
+        this.housekeeping = Periodic.start(
+                clock, this::closeIdleLinks, HOUSEKEEPING_SECONDS, HOUSEKEEPING_SECONDS, TimeUnit.SECONDS);
         if (options.nodeLiveness()) {
             liveness.addListener(elections);
         }
@@ -269,7 +269,7 @@ public final class RaftTransport implements AutoCloseable {
         }
         NodeManager.getInstance().removeAddress(endpoint);
         elections.close();
-        housekeeping.cancel(false);
+        housekeeping.cancel();
         clock.shutdownNow();
         liveness.close();
         network.close();

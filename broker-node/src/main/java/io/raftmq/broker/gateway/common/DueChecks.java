@@ -7,6 +7,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.threads.Periodic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -53,7 +54,7 @@ public final class DueChecks {
                 listeners.forEach(listener -> listener.accept(partition, group));
             });
         };
-        var unused = timer.scheduleWithFixedDelay(round, PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS);
+        Periodic.start(timer, round, PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS);
     }
 
     /** The listener receives what each scan of this node finds, on the partition's loop, and must not block. */

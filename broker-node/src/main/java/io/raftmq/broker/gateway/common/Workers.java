@@ -1,16 +1,14 @@
 package io.raftmq.broker.gateway.common;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.NodeSizing;
 import io.raftmq.client.wire.ErrorCode;
-import java.util.concurrent.ArrayBlockingQueue;
+import io.raftmq.store.threads.IdlePools;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Threads for work that is too long for an event loop, such as decompression. The queue is bounded. Thread-safe. */
@@ -21,14 +19,7 @@ public final class Workers implements AutoCloseable {
 
     public Workers(BrokerConfig config) {
         int count = NodeSizing.of(config).workers();
-        threads = new ThreadPoolExecutor(
-                count,
-                count,
-                30,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(QUEUE),
-                new DefaultThreadFactory("gateway-worker", true));
-        threads.allowCoreThreadTimeOut(true);
+        threads = IdlePools.create("gateway-worker", count, 30, QUEUE);
     }
 
     /** Runs the work and completes the result on {@code loop}; fails with BUSY if the queue is full. */

@@ -15,6 +15,7 @@ import io.raftmq.client.wire.proto.NodeStatsRequest;
 import io.raftmq.client.wire.proto.NodeStatsResponse;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
+import io.raftmq.store.threads.Periodic;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -73,7 +74,8 @@ public final class Stats implements AutoCloseable {
     /** Starts sampling, and serves the traffic figures that RocketMQ's admin tools ask for. */
     public void start(GatewayPeers peers) {
         if (node.config().rocketMq().isOn()) {
-            var unused = thread.scheduleAtFixedRate(
+            Periodic.startAtFixedRate(
+                    thread,
                     () -> partitions.tickTraffic(node.image().get()),
                     TrafficSeries.TICK_SECONDS,
                     TrafficSeries.TICK_SECONDS,
@@ -82,7 +84,8 @@ public final class Stats implements AutoCloseable {
         }
         // The first round is only the baseline for the first sample's rates.
         var baseline = thread.schedule(() -> sample(first -> {}), FIRST_ROUND_SECONDS, TimeUnit.SECONDS);
-        var samples = thread.scheduleWithFixedDelay(
+        Periodic.start(
+                thread,
                 () -> sample(history::record),
                 FIRST_ROUND_SECONDS + History.INTERVAL_SECONDS,
                 History.INTERVAL_SECONDS,

@@ -1,9 +1,7 @@
 package io.raftmq.broker.replica.archive;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.store.threads.IdlePools;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The cache's threads and clock. */
@@ -24,9 +22,7 @@ public interface CacheScheduler {
     /** Threads that exist only while there is work. Each holds one range on the heap, so a small heap gets fewer. */
     static CacheScheduler system() {
         int threads = (int) Math.max(4, Math.min(16, Runtime.getRuntime().maxMemory() >> 27));
-        var factory = new DefaultThreadFactory("archive-reader", true);
-        var pool = new ThreadPoolExecutor(threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), factory);
-        pool.allowCoreThreadTimeOut(true);
+        var pool = IdlePools.create("archive-reader", threads, 60);
         return new CacheScheduler() {
             @Override
             public int threads() {

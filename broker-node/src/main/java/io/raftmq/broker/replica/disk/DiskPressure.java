@@ -20,6 +20,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.raft.RaftStore;
+import io.raftmq.store.threads.Periodic;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -112,36 +113,32 @@ public final class DiskPressure implements AutoCloseable {
         reserve.keep();
         measure(image.get());
         store.appendGate(pause);
-        var unusedReserve = thread.scheduleWithFixedDelay(reserve::keep, 10, 10, TimeUnit.SECONDS);
-        var unused = thread.scheduleWithFixedDelay(this::run, 0, ROUND_MS, TimeUnit.MILLISECONDS);
+        Periodic.start(thread, reserve::keep, 10, 10, TimeUnit.SECONDS);
+        Periodic.start(thread, this::run, 0, ROUND_MS, TimeUnit.MILLISECONDS);
     }
 
     private void run() {
-        try {
-            MetadataImage now = image.get();
-            disks.expire();
-            trims.survey(now);
-            measure(now);
-            if (!disks.own().isAmple()
-                    || !disks.own().paused().isEmpty()
-                    || !disks.own().trims().isEmpty()
-                    || usage.getRoomBytes() < ANNOUNCE_BELOW_BYTES) {
-                announceUntil = round + ROUNDS_AFTER_RELIEF;
-            }
-            if (round <= announceUntil) {
-                exchange.announce(now);
-            }
-            pause.review();
-            tiered.apply(image.get());
-            trims.apply(image.get());
-            if (disk.isShort()) {
-                leaders.handOver(System.nanoTime());
-            }
-            compactIfNeeded();
-            warn();
-        } catch (RuntimeException e) {
-            LOG.error("disk: unexpected error while checking the disk's space", e);
+        MetadataImage now = image.get();
+        disks.expire();
+        trims.survey(now);
+        measure(now);
+        if (!disks.own().isAmple()
+                || !disks.own().paused().isEmpty()
+                || !disks.own().trims().isEmpty()
+                || usage.getRoomBytes() < ANNOUNCE_BELOW_BYTES) {
+            announceUntil = round + ROUNDS_AFTER_RELIEF;
         }
+        if (round <= announceUntil) {
+            exchange.announce(now);
+        }
+        pause.review();
+        tiered.apply(image.get());
+        trims.apply(image.get());
+        if (disk.isShort()) {
+            leaders.handOver(System.nanoTime());
+        }
+        compactIfNeeded();
+        warn();
     }
 
     private void measure(MetadataImage now) {

@@ -13,6 +13,7 @@ import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
+import io.raftmq.store.threads.Periodic;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -379,7 +380,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     }
 
     private void every(Duration period, Runnable duty) {
-        thread.scheduleWithFixedDelay(() -> logged(duty), period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+        Periodic.start(thread, duty, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private long nanos() {

@@ -1,10 +1,9 @@
 package io.raftmq.broker.replica.runtime;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.store.EventLoops;
+import io.raftmq.store.threads.IdlePools;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -39,15 +38,7 @@ public final class PartitionLoops implements AutoCloseable {
     }
 
     private static ThreadPoolExecutor few(String name, int count) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                count,
-                count,
-                STOP_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory(name, true));
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+        return IdlePools.create(name, count, STOP_SECONDS);
     }
 
     LoopPlacement<EventExecutor> placement() {

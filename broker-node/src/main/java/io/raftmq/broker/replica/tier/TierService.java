@@ -15,6 +15,7 @@ import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.raft.RaftStore;
+import io.raftmq.store.threads.Periodic;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.HashMap;
@@ -108,7 +109,7 @@ public final class TierService implements AutoCloseable {
     public void start() {
         tier.onUploadNow((id, index) -> urgent.merge(id, index, Math::max));
         timer.execute(this::tick);
-        var unused = timer.scheduleWithFixedDelay(this::watchStore, 0, TICK_MS, TimeUnit.MILLISECONDS);
+        Periodic.start(timer, this::watchStore, 0, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     private void watchStore() {

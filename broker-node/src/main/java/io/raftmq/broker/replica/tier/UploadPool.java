@@ -1,6 +1,5 @@
 package io.raftmq.broker.replica.tier;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.metrics.TierCounters;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.model.tier.ChunkRow;
@@ -10,11 +9,11 @@ import io.raftmq.client.objectstore.ChunkWriter;
 import io.raftmq.store.Tombstone;
 import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.raft.ReplicaExport;
+import io.raftmq.store.threads.IdlePools;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -61,15 +60,8 @@ final class UploadPool implements AutoCloseable {
         this.counters = counters;
         writers = ThreadLocal.withInitial(() -> new ChunkWriter(policy.bytes()));
         int count = policy.concurrency(Runtime.getRuntime().maxMemory());
-        threads = new ThreadPoolExecutor(
-                count,
-                count,
-                30,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory("tier-upload", true),
-                new ThreadPoolExecutor.DiscardPolicy());
-        threads.allowCoreThreadTimeOut(true);
+        threads = IdlePools.create("tier-upload", count, 30);
+        threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
     int concurrency() {

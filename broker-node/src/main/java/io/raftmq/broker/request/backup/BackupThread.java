@@ -9,6 +9,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.commitlog.api.LogFullException;
+import io.raftmq.store.threads.Periodic;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -47,7 +48,7 @@ final class BackupThread {
         }
         try {
             if (!sweeping.getAndSet(true)) {
-                var unused = thread.scheduleWithFixedDelay(this::sweep, 1, 1, TimeUnit.SECONDS);
+                Periodic.start(thread, endExpired, 1, 1, TimeUnit.SECONDS);
             }
             thread.execute(() -> {
                 waiting.release();
@@ -78,14 +79,6 @@ final class BackupThread {
         } catch (RuntimeException e) {
             LOG.warn("{} failed", call.api(), e);
             call.failForFault();
-        }
-    }
-
-    private void sweep() {
-        try {
-            endExpired.run();
-        } catch (RuntimeException e) {
-            LOG.warn("an expired backup or restore session could not be closed", e);
         }
     }
 

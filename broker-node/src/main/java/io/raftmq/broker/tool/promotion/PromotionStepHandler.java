@@ -1,6 +1,5 @@
 package io.raftmq.broker.tool.promotion;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.InvalidRequestException;
@@ -11,12 +10,11 @@ import io.raftmq.client.wire.proto.PromotionStepRequest;
 import io.raftmq.client.wire.proto.PromotionStepResponse;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.Node;
+import io.raftmq.store.threads.IdlePools;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** PROMOTION_STEP: this node's part in a promotion. */
@@ -29,19 +27,12 @@ final class PromotionStepHandler implements ApiHandler<PromotionStepRequest>, Au
     private final LocalNode self;
     private final NodePause pause;
     private final LongSupplier coordinating;
-    private final ThreadPoolExecutor probes = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            5,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(QUEUED),
-            new DefaultThreadFactory("site-probe", true));
+    private final ThreadPoolExecutor probes = IdlePools.create("site-probe", THREADS, 5, QUEUED);
 
     PromotionStepHandler(LocalNode self, NodePause pause, LongSupplier coordinating) {
         this.self = self;
         this.pause = pause;
         this.coordinating = coordinating;
-        probes.allowCoreThreadTimeOut(true);
     }
 
     @Override

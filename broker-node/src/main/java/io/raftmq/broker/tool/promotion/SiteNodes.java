@@ -18,6 +18,7 @@ import io.raftmq.client.wire.proto.PromotionStepResponse;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.Node;
 import io.raftmq.store.EventLoops;
+import io.raftmq.store.threads.Periodic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ final class SiteNodes implements Coordinator.Network, AutoCloseable {
                 tls,
                 loops,
                 new NodeLogin(self.access().key(), self.access().mode() == Access.Mode.REQUIRE));
-        var unused = loops.next().scheduleWithFixedDelay(this::renew, 1, 1, TimeUnit.SECONDS);
+        Periodic.start(loops.next(), this::renew, 1, 1, TimeUnit.SECONDS);
     }
 
     static String busy(int coordinator) {

@@ -8,6 +8,7 @@ import io.raftmq.client.wire.proto.HandshakeResponse;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.runtime.MetadataService;
+import io.raftmq.store.threads.Periodic;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -45,7 +46,7 @@ public final class FenceWatch {
     }
 
     public void start(ScheduledExecutorService timer) {
-        var unused = timer.scheduleWithFixedDelay(() -> ask(timer), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        Periodic.start(timer, () -> ask(timer), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void ask(Executor timer) {

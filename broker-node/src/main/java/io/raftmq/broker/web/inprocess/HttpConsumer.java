@@ -23,6 +23,7 @@ import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.ReceiveResponse;
 import io.raftmq.client.wire.proto.StartFrom;
 import io.raftmq.meta.record.FeatureLevel;
+import io.raftmq.store.threads.Periodic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ final class HttpConsumer {
     private final Workers workers;
     private final Map<String, String> filters;
     private final LeaseConsumer consumer;
-    private final ScheduledFuture<?> ticks;
+    private final Periodic ticks;
     private final HttpCaller caller;
     private final boolean filtered;
     private final OpenReceipts receipts = new OpenReceipts();
@@ -69,7 +69,7 @@ final class HttpConsumer {
                 caller,
                 options.group(),
                 new Profile(start(options), LeaseTerms.TERMS_DEFAULT, MAX_BYTES, 0, true, KEEP_UNMATCHED_MS));
-        this.ticks = loop.scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
+        this.ticks = Periodic.start(loop, this::tick, 1, 1, TimeUnit.SECONDS);
     }
 
     private void tick() {
@@ -96,7 +96,8 @@ final class HttpConsumer {
     private CompletableFuture<List<MessageView>> receive(
             Demand demand, BooleanSupplier open, @Nullable ReservedMemory memory) {
         Receive receive = consumer.receive(demand, open, memory);
-        ScheduledFuture<?> check = loop.scheduleWithFixedDelay(
+        Periodic check = Periodic.start(
+                loop,
                 () -> {
                     if (!open.getAsBoolean()) {
                         receive.cancel();
@@ -106,7 +107,7 @@ final class HttpConsumer {
                 CHECK_CLIENT_MS,
                 TimeUnit.MILLISECONDS);
         return receive.result()
-                .whenComplete((leased, thrown) -> check.cancel(false))
+                .whenComplete((leased, thrown) -> check.cancel())
                 .thenCompose(leased -> leased.map(this::decode)
                         .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
                         .thenApply(messages -> {
@@ -189,7 +190,7 @@ final class HttpConsumer {
     /** Called when no receive is open. */
     void close() {
         closed = true;
-        ticks.cancel(false);
+        ticks.cancel();
         loop.execute(() -> {
             var unused = consumer.leave();
         });

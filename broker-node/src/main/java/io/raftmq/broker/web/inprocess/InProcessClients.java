@@ -24,6 +24,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.Topic;
+import io.raftmq.store.threads.Periodic;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -131,15 +132,15 @@ public final class InProcessClients implements AutoCloseable {
         }
         if (started == null) {
             started = new EmbeddedClients();
-            var unused = started.loop()
-                    .scheduleWithFixedDelay(
-                            () -> {
-                                producers.closeIdle(IDLE.multipliedBy(10), Integer.MAX_VALUE);
-                                closeIdleConsumers(IDLE);
-                            },
-                            IDLE.toSeconds(),
-                            IDLE.toSeconds() / 3,
-                            TimeUnit.SECONDS);
+            Periodic.start(
+                    started.loop(),
+                    () -> {
+                        producers.closeIdle(IDLE.multipliedBy(10), Integer.MAX_VALUE);
+                        closeIdleConsumers(IDLE);
+                    },
+                    IDLE.toSeconds(),
+                    IDLE.toSeconds() / 3,
+                    TimeUnit.SECONDS);
         }
         return started;
     }

@@ -1,6 +1,7 @@
 package io.raftmq.store.transport.liveness;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.store.threads.Periodic;
 import io.raftmq.store.transport.net.DiskReport;
 import io.raftmq.store.transport.net.LinkObserver;
 import io.raftmq.store.transport.net.NodeAddress;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     private final ClockWarnings clockWarnings = new ClockWarnings(System.nanoTime());
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService thread;
-    private final ScheduledFuture<?> ticking;
+    private final Periodic ticking;
     private volatile Set<NodeAddress> otherSite = Set.of();
     // On that thread:
     private long tickedNanos = System.nanoTime();
@@ -66,7 +66,7 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
         this.detector = new FailureDetector(SILENCE_NANOS, UNREAD_NANOS, scale, System.nanoTime());
         this.thread = Executors.newSingleThreadScheduledExecutor(
                 new DefaultThreadFactory("raft-" + self.port() + "-liveness", true));
-        this.ticking = thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        this.ticking = Periodic.start(thread, this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Whether the node at that address seems dead. False of an address never heard of, and of this node itself. */
@@ -251,7 +251,7 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
 
     @Override
     public void close() {
-        ticking.cancel(false);
+        ticking.cancel();
         thread.shutdownNow();
     }
 }

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.util.concurrent.ScheduledFuture;
+import io.raftmq.store.threads.Periodic;
 import io.raftmq.store.transport.frame.Frame;
 import io.raftmq.store.transport.frame.FrameAssembler;
 import io.raftmq.store.transport.frame.FrameCodec;
@@ -35,7 +35,7 @@ public final class InboundLink implements FrameHandler.Owner {
     private final AtomicLong unansweredBytes = new AtomicLong();
     private final Silence silence;
     private @Nullable FrameAssembler assembler;
-    private @Nullable ScheduledFuture<?> ticker;
+    private @Nullable Periodic ticker;
     private @Nullable NodeAddress peer;
     private volatile boolean closed;
 
@@ -58,7 +58,7 @@ public final class InboundLink implements FrameHandler.Owner {
             return;
         }
         long period = settings.connectTimeout().toNanos();
-        ticker = opened.eventLoop().scheduleWithFixedDelay(this::tick, period, period, TimeUnit.NANOSECONDS);
+        ticker = Periodic.start(opened.eventLoop(), this::tick, period, period, TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -213,7 +213,7 @@ public final class InboundLink implements FrameHandler.Owner {
     public void onClosed(@Nullable Throwable cause) {
         closed = true;
         if (ticker != null) {
-            ticker.cancel(false);
+            ticker.cancel();
         }
         links.remove(this);
         outbox.detachAndClear();

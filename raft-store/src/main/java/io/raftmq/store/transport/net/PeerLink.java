@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.raftmq.store.EventLoops;
+import io.raftmq.store.threads.Periodic;
 import io.raftmq.store.transport.frame.FrameCodec;
 import io.raftmq.store.transport.frame.FrameException;
 import io.raftmq.store.transport.frame.FrameKind;
@@ -54,7 +55,7 @@ final class PeerLink implements PeerConnection.Owner {
     private final Outbox outbox;
     private final Backoff backoff;
     private final AtomicLong lastCorrelation = new AtomicLong();
-    private final ScheduledFuture<?> ticker;
+    private final Periodic ticker;
 
     private volatile State state = State.IDLE;
     private volatile long lastUsedNanos = System.nanoTime();
@@ -86,7 +87,7 @@ final class PeerLink implements PeerConnection.Owner {
         this.outbox = new Outbox(settings.maxUnansweredBytes(), eventLoop);
         this.backoff = new Backoff(settings.firstBackoff(), settings.maxBackoff(), new SplittableRandom());
         long period = settings.pingInterval().toNanos();
-        this.ticker = eventLoop.scheduleWithFixedDelay(this::tick, period, period, TimeUnit.NANOSECONDS);
+        this.ticker = Periodic.start(eventLoop, this::tick, period, period, TimeUnit.NANOSECONDS);
     }
 
     /**
@@ -191,19 +192,14 @@ final class PeerLink implements PeerConnection.Owner {
     }
 
     private void tick() {
-        try {
-            long now = System.nanoTime();
-            observer.onLate(now - tickedNanos - settings.pingInterval().toNanos());
-            tickedNanos = now;
-            pending.expire(now);
-            if (connection != null) {
-                connection.tick(now, observer.slackNanos(peer));
-            }
-            observer.onTurn(peer);
-        } catch (RuntimeException | Error e) {
-            // It would end the clock, and with it pings and timeouts, for good.
-            log.error("{} an event loop task failed", logPrefix, e);
+        long now = System.nanoTime();
+        observer.onLate(now - tickedNanos - settings.pingInterval().toNanos());
+        tickedNanos = now;
+        pending.expire(now);
+        if (connection != null) {
+            connection.tick(now, observer.slackNanos(peer));
         }
+        observer.onTurn(peer);
     }
 
     @Override
@@ -271,7 +267,7 @@ final class PeerLink implements PeerConnection.Owner {
         state = State.CLOSED;
         whyDown = "this node closed the link";
         eventLoop.execute(() -> {
-            ticker.cancel(false);
+            ticker.cancel();
             if (redial != null) {
                 redial.cancel(false);
             }

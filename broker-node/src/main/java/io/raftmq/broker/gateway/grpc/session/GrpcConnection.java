@@ -13,6 +13,7 @@ import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.net.RequestMemory;
 import io.raftmq.meta.record.FeatureLevel;
+import io.raftmq.store.threads.Periodic;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,9 +63,9 @@ final class GrpcConnection {
         this.recipient = server.node().server().recipient(channel, Recipient.BINARY_COPIES);
         this.authenticator = new Authenticator(server.node().access(), remote.getAddress(), loop());
         server.counters().connections().incrementAndGet();
-        var ticks = loop().scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
+        Periodic ticks = Periodic.start(loop(), this::tick, 1, 1, TimeUnit.SECONDS);
         channel.closeFuture().addListener(closed -> {
-            ticks.cancel(false);
+            ticks.cancel();
             server.counters().connections().decrementAndGet();
             clients.values().forEach(Client::close);
         });

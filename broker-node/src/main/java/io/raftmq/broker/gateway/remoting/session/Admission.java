@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.store.threads.Periodic;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -86,9 +87,9 @@ final class Admission {
         this.authenticator = new Authenticator(shared.access, connection);
         this.tlsRequired = connection.listener().tls().mode().equals("require");
         if (tlsRequired || connection.accessMode() != Access.Mode.OFF) {
-            var check = connection.loop().scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
+            Periodic check = Periodic.start(connection.loop(), this::check, 1, 1, TimeUnit.SECONDS);
             connection.onClose(() -> {
-                check.cancel(false);
+                check.cancel();
                 releaseLarge();
             });
         }
