@@ -41,14 +41,14 @@
     <protobuf.version>4.36.2</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <aws-lightweight.version>0.1.24</aws-lightweight.version>
     <micrometer.version>1.17.2</micrometer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.3</jackson.version>
-    <lz4.version>1.13.0</lz4.version>
-    <zstd.version>1.5.7-25</zstd.version>
+    <lz4.version>1.14.1</lz4.version>
+    <zstd.version>1.6.0-1</zstd.version>
     <grpc.version>1.85.1</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <jte.version>3.2.5</jte.version>
