@@ -147,7 +147,6 @@
                   <include>com.google.protobuf:protobuf-java</include>
                 </includes>
               </artifactSet>
-              <!-- Also drops library classes that the client cannot reach. ClientJarTest fails if one becomes reachable. -->
               <filters>
                 <filter>
                   <artifact>io.raftmq:client</artifact>
@@ -156,12 +155,7 @@
                     <exclude>io/raftmq/client/cli/**</exclude>
                     <exclude>io/raftmq/client/objectstore/**</exclude>
                     <exclude>io/raftmq/client/ops/**</exclude>
-                    <exclude>%regex[io.raftmq.client.wire.text.(ConfigFile|FileValue).*]</exclude>
                     <exclude>**/*.proto</exclude>
-                    <!-- Only nodes exchange these messages. -->
-                    <exclude>%regex[io.raftmq.client.wire.proto.(Raftmq)?(Recover|Promot).*]</exclude>
-                    <exclude>%regex[io.raftmq.client.wire.proto.(RaftmqDisk|DiskLevel|DiskStatus|TierMarker|TrimTarget|ReplicaName|RaftmqForward|ForwardRequest).*]</exclude>
-                    <exclude>%regex[io.raftmq.client.wire.proto.(RaftmqArchiveCleanup|ArchivePurged|RaftmqTakeover|Adopt|RaftmqGateway|Gateway|Traffic(Re|Figures|Window)).*]</exclude>
                   </excludes>
                 </filter>
                 <filter>
@@ -172,12 +166,8 @@
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/io.netty/netty-transport-native-epoll/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
-                    <exclude>%regex[io.netty.(buffer.search|handler.(flow|codec.(bytes|json|serialization|string))).*]</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>
                     <exclude>META-INF/versions/**</exclude>
-                    <exclude>%regex[io.netty.handler.(address|ipfilter|logging|pcap|stream|timeout|traffic).*]</exclude>
-                    <exclude>%regex[io.netty.channel.(embedded|group|local|oio|pool|socket.oio).*]</exclude>
-                    <exclude>%regex[io.netty.util.collection.(Byte|Char|Short).*]</exclude>
                   </excludes>
                 </filter>
                 <filter>
@@ -185,8 +175,6 @@
                   <excludes>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>google/**</exclude>
-                    <exclude>com/google/protobuf/compiler/**</exclude>
-                    <exclude>%regex[com.google.protobuf.(Api|Enum|Field|FieldMask|Method|Mixin|Option|SourceContext|Struct|Type|(Bool|Bytes|Double|Enum|Float|U?Int..|List|String)?Value)(OrBuilder|Proto)?[$.].*]</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -200,7 +200,7 @@ import org.jspecify.annotations.Nullable;
  * The APIs of the wire protocol, each declared once. A number is never reused.
  *
  * <p>An API's name is that of its constant, and its parsers come from the constant's type arguments on first use. Class literals or
- * method references would load every message class at startup, including those that the client jar omits.
+ * method references would load every message class at startup.
  *
  * @param <Q> the request header
  * @param <A> the response header

@@ -39,8 +39,8 @@ class ClientJarTest {
             .orElseThrow();
 
     @Test
-    void itIsUnderEightMegabytes() {
-        assertThat(JAR.length()).isLessThan(8_000_000);
+    void itIsUnderTenMegabytes() {
+        assertThat(JAR.length()).isLessThan(10_000_000);
     }
 
     @Test
@@ -77,11 +77,6 @@ class ClientJarTest {
                         .matcher(new String(jar.getInputStream(entry).readAllBytes(), StandardCharsets.ISO_8859_1))
                         .results()
                         .map(match -> match.group() + ".class")
-                        // ApiKey names these only as type arguments, which it resolves when their API is used.
-                        .filter(
-                                used -> !(name.endsWith("/ApiKey.class")
-                                        && used.matches(
-                                                ".*/proto/((Adopt|ArchivePurged|Forward|Gateway|PromoteSite|PromotionStep|Recover)Re|DiskStatus|TierMarker).*")))
                         .filter(seen::add)
                         .forEach(pending::add);
             }
