@@ -234,6 +234,10 @@ public final class ClientDirectory {
         return connection != null && connection.isOpen() ? connection : null;
     }
 
+    synchronized long localVersion() {
+        return local.version();
+    }
+
     synchronized GatewayClientChanges changesSince(GatewayStatusRequest known) {
         return local.changesSince(known);
     }

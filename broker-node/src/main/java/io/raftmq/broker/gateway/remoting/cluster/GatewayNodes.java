@@ -17,6 +17,7 @@ import io.raftmq.client.wire.proto.GatewayStatus;
 import io.raftmq.client.wire.proto.GatewayStatusRequest;
 import io.raftmq.meta.model.Node;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,9 @@ public final class GatewayNodes implements AutoCloseable {
     private static final int NODES_PER_POLL_INTERVAL = 8;
     private static final long NO_GATEWAY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** A client sends its heartbeats to one node after another, and waits 3 s for each. */
+    private static final int SPREAD_WAIT_MS = 1_000;
 
     private final GatewayServices node;
     private final GatewayPeers peers;
@@ -94,13 +99,29 @@ public final class GatewayNodes implements AutoCloseable {
         }
     }
 
-    private static final class Polled {
-        boolean inFlight;
+    private final class Polled {
+        final Rounds polls;
+        /** Each asks the peer to poll this node. */
+        final Rounds notices;
+
+        CompletableFuture<Void> noticed = CompletableFuture.completedFuture(null);
+        long noticedVersion;
+        /** Its last poll has timed out, so clients do not wait for it. */
+        boolean silent;
+
         boolean tried;
         long notBeforeNanos = System.nanoTime();
         long heardNanos = System.nanoTime();
         long run;
         long version;
+
+        Polled(int id) {
+            GatewayRequest notice = GatewayRequest.newBuilder()
+                    .setPollNode(node.config().nodeId())
+                    .build();
+            polls = new Rounds(() -> pollNode(id, this), loop);
+            notices = new Rounds(() -> peers.call(id, notice, TIMEOUT), loop);
+        }
     }
 
     public GatewayNodes(
@@ -122,7 +143,47 @@ public final class GatewayNodes implements AutoCloseable {
         peers.register(
                 GatewayRequest.KindCase.STATUS,
                 request -> CompletableFuture.completedFuture(status(request.getStatus())));
+        peers.register(
+                GatewayRequest.KindCase.POLL_NODE,
+                request -> onLoop(() -> pollNow(request.getPollNode()))
+                        .thenApply(done -> GatewayResponse.getDefaultInstance()));
+        clients.onGroupChange(group -> {
+            var unused = spreadClients();
+        });
         loop.execute(this::poll);
+    }
+
+    /**
+     * Completes when the other nodes know this node's clients as they are now, so that all list the same members. A node that is slow,
+     * on standby or older than 0.4.0 learns of them with its next regular poll.
+     */
+    public CompletableFuture<Void> spreadClients() {
+        return closed ? CompletableFuture.completedFuture(null) : onLoop(this::noticePeers);
+    }
+
+    private CompletableFuture<Void> noticePeers() {
+        long version = clients.localVersion();
+        List<CompletableFuture<Void>> pending = new ArrayList<>();
+        polled.forEach((id, peer) -> {
+            if (!peer.silent && !isOnStandby(id)) {
+                if (peer.noticedVersion != version) {
+                    peer.noticedVersion = version;
+                    peer.noticed = peer.notices.request();
+                }
+                pending.add(peer.noticed);
+            }
+        });
+        return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, SPREAD_WAIT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private CompletableFuture<Void> pollNow(int id) {
+        Polled state = polled.get(id);
+        return state == null || closed ? CompletableFuture.completedFuture(null) : state.polls.request();
+    }
+
+    private CompletableFuture<Void> onLoop(Supplier<CompletableFuture<Void>> step) {
+        return CompletableFuture.supplyAsync(step, loop).thenCompose(started -> started);
     }
 
     public Gateway self() {
@@ -248,26 +309,28 @@ public final class GatewayNodes implements AutoCloseable {
                 clients.forgetNode(removed);
             }
         }
-        others.forEach(id -> pollNode(id, polled.computeIfAbsent(id, key -> new Polled())));
+        for (int id : others) {
+            Polled state = polled.computeIfAbsent(id, Polled::new);
+            if (!state.polls.isRunning() && System.nanoTime() - state.notBeforeNanos >= 0) {
+                var ignored = state.polls.request();
+            }
+        }
         noteProgress();
         clients.expire();
     }
 
-    private void pollNode(int id, Polled state) {
-        if (state.inFlight || System.nanoTime() - state.notBeforeNanos < 0) {
-            return;
-        }
-        state.inFlight = true;
+    private CompletableFuture<?> pollNode(int id, Polled state) {
         GatewayRequest request = GatewayRequest.newBuilder()
                 .setStatus(GatewayStatusRequest.newBuilder()
                         .setRun(state.run)
                         .setVersion(state.version)
                         .setByConnection(true))
                 .build();
-        var unused = peers.call(id, request, TIMEOUT)
+        long startNanos = System.nanoTime();
+        return peers.call(id, request, TIMEOUT)
                 .whenCompleteAsync(
                         (response, thrown) -> {
-                            state.inFlight = false;
+                            state.silent = thrown != null && System.nanoTime() - startNanos > TIMEOUT.toNanos() / 2;
                             state.tried = true;
                             if (polled.get(id) != state) {
                                 return;

@@ -52,6 +52,11 @@ final class LocalClients {
         long version;
     }
 
+    /** Grows with each change. */
+    long version() {
+        return version;
+    }
+
     /** The registrations with that id, oldest first. */
     List<GatewayClient> get(String id) {
         Entry entry = clients.get(id);

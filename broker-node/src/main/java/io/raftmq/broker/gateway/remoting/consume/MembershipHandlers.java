@@ -95,7 +95,7 @@ final class MembershipHandlers {
         versions.heard(connection, body, accepted.keySet());
         accepted.values().forEach(consumer -> duplicates.check(client.getId(), consumer));
         Command result = response;
-        return pop.heard(exchange, accepted.values()).thenApply(subscribed -> result);
+        return pop.heard(exchange, accepted.values()).thenCombine(spread(exchange), (subscribed, known) -> result);
     }
 
     /** The subscriptions are registered with the node's permissions, so they are checked here. */
@@ -120,7 +120,13 @@ final class MembershipHandlers {
                     clients.unregister(
                             exchange.connection(), request.text("clientID"), request.text("producerGroup", ""), group);
                     return request.success();
-                });
+                })
+                .thenCompose(response -> spread(exchange).thenApply(known -> response));
+    }
+
+    /** After the response the members may ask any node for their list. Different lists would give a queue two owners. */
+    private CompletableFuture<Void> spread(Exchange exchange) {
+        return exchange.onLoop(context.nodes().spreadClients());
     }
 
     private CompletableFuture<Command> members(Exchange exchange) {
