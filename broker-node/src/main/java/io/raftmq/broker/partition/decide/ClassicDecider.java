@@ -386,7 +386,7 @@ public final class ClassicDecider {
         FilterPositions split = split(name, pull.getFilters(), queue);
         long own = pull.getFilters().getOwn();
         if (split == null || own == 0) {
-            return null;
+            return lost.check(pull, offset, queue, now.groupMs());
         }
         String rival = QueueLocks.rival(queue, pull.getClientId(), own);
         if (!rival.isEmpty()) {
@@ -416,9 +416,27 @@ public final class ClassicDecider {
         if (queue.offset() == CommittedOffset.NONE
                 && !takeover.isOfOtherKind(opener.find(fence.getGroup()), ClassicQueue.EPOCH)) {
             long start = pipeline.view().head.logStart();
-            boolean valid = fromStart ? offset == start : offset >= start && offset <= applied.head.endOffset();
-            store(fence.getGroup(), valid ? queue.at(offset) : queue.resetTo(start), version, now);
+            long first = fromStart ? start : startOfSplit(fence, offset, queue, now);
+            if (fence.getClassic().getFilters().getSplit()) {
+                // Also for a client whose filter is not known yet: the readers of other filters must still be checked.
+                queue = queue.with(queue.marks().withSplit(true));
+            }
+            store(fence.getGroup(), first == offset ? queue.at(first) : queue.resetTo(first), version, now);
         }
+    }
+
+    /** The pull need not be the group's first: messages before it may be unfinished, or have replaced those that a recovery lost. */
+    private long startOfSplit(ReadFence fence, long offset, ClassicQueue queue, Now now) {
+        ClassicPull pull = fence.getClassic();
+        long start = pipeline.view().head.logStart();
+        long first = lost.check(pull, offset, queue, now.groupMs()) == null ? offset : lost.firstDoubtful();
+        if (first > applied.head.endOffset()) {
+            return start;
+        }
+        if (pull.getCommitOffset() > 0) {
+            first = Math.min(first, pull.getCommitOffset());
+        }
+        return Math.max(start, Math.min(first, reads.firstFetched(fence.getGroup())));
     }
 
     /** A new partition may replace one that a promotion has lost, and in which clients still have positions. */

@@ -111,6 +111,12 @@ public final class OffsetReads {
         return reads == null ? 0 : reads.fetches;
     }
 
+    /** The lowest offset that the group has fetched from this leader; Long.MAX_VALUE if none. */
+    long firstFetched(String group) {
+        Reads reads = byGroup.get(group);
+        return reads == null ? Long.MAX_VALUE : reads.first;
+    }
+
     void forget(String group) {
         byGroup.remove(group);
         readers.forget(group);

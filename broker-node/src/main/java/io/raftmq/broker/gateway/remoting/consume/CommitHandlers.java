@@ -91,6 +91,7 @@ final class CommitHandlers {
     private CompletableFuture<Long> query(Exchange exchange, String group, Topic topic) {
         int partition = exchange.request().integer("queueId");
         ClassicQueueRequest.Builder request = QueueCalls.request(ClassicAction.CLASSIC_QUERY, group, topic, partition)
+                .setClientId(exchange.connection().clientId())
                 .setConnection(exchange.connection().address());
         filters(exchange, group).ifPresent(request::setFilters);
         Duration timeout = ClientKind.of(exchange.request()).skipsAfterTimeout() ? SHORT_TIMEOUT : TIMEOUT;

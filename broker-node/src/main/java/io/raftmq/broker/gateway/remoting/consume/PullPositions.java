@@ -3,6 +3,7 @@ package io.raftmq.broker.gateway.remoting.consume;
 import io.raftmq.broker.gateway.remoting.cluster.Registration;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.consume.PullOffset.Step;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.proto.ClassicAction;
@@ -48,14 +49,6 @@ final class PullPositions {
         }
     }
 
-    /** What led to a position. */
-    private enum Step {
-        REQUESTED,
-        SERVED,
-        REPEATED,
-        MOVED
-    }
-
     private record Position(long topicUid, long next, long min, long max, Step step) {}
 
     PullPositions(
@@ -77,13 +70,19 @@ final class PullPositions {
         if (!sameTopic || !pull.isBroadcast()) {
             return CompletableFuture.completedFuture(sameTopic);
         }
-        return broadcasts.isCurrent(pull, topic, continues(pull));
+        return broadcasts.isCurrent(pull, topic, offsetOf(pull).continues());
     }
 
-    /** Whether the pull's offset came from the last response on its connection. */
-    private boolean continues(Pull pull) {
+    private PullOffset offsetOf(Pull pull) {
         Position last = last(pull);
-        return last != null && last.step() != Step.REQUESTED;
+        return new PullOffset(
+                pull.offset(),
+                pull.commitOffset(),
+                pull.isPush(),
+                pull.followsResponses(),
+                pull.isBroadcast(),
+                pull.hasUnfinished(),
+                last == null ? Step.REQUESTED : last.step());
     }
 
     /** Serves the pull, unless it must first go back to its {@linkplain BroadcastOffsets#start start}. */
@@ -112,17 +111,12 @@ final class PullPositions {
     }
 
     ReadFence fence(Pull pull, Topic topic) {
-        ClassicPull.Builder classic = ClassicPull.newBuilder()
-                .setClientId(pull.connection().clientId())
-                .setCommitOffset(pull.commitOffset())
-                .setBroadcast(pull.isBroadcast())
-                .setPrefetched(hasPrefetched(pull))
-                .setOwnOffset(pull.followsResponses() && !continues(pull) && !broadcasts.wasGiven(pull, topic))
-                .setFromStart(
-                        pull.isPush()
-                                ? isAwaited(pull.exchange(), pull.group(), topic, pull.partition())
-                                : (pull.followsResponses() || pull.offset() == 0)
-                                        && isRecreated(pull.exchange(), pull.group(), topic));
+        PullOffset offset = offsetOf(pull);
+        ClassicPull.Builder classic = offset.describe(
+                        !offset.continues() && broadcasts.wasGiven(pull, topic),
+                        isAwaited(pull.exchange(), pull.group(), topic, pull.partition()),
+                        isRecreated(pull.exchange(), pull.group(), topic))
+                .setClientId(pull.connection().clientId());
         filters(pull).ifPresent(classic::setFilters);
         return ReadFence.newBuilder().setGroup(pull.group()).setClassic(classic).build();
     }
@@ -155,12 +149,6 @@ final class PullPositions {
                 .group(group)
                 .filter(known -> known.isRecreated(topic))
                 .isPresent();
-    }
-
-    /** Whether the client may hold unfinished messages from before the pull's offset. It drops them when it is moved. */
-    private boolean hasPrefetched(Pull pull) {
-        Position last = last(pull);
-        return pull.hasUnfinished() && (last == null || last.step() != Step.MOVED);
     }
 
     Command respond(Pull pull, long topicUid, int code, Fetched fetched) {
@@ -218,52 +206,26 @@ final class PullPositions {
      * @param recreated the offset is known to be of a deleted topic
      */
     CompletableFuture<Command> move(Pull pull, Topic topic, boolean recreated) {
-        ClassicQueueRequest.Builder request = request(pull, topic);
-        if (pull.followsResponses() && !pull.isPush() && !pull.isBroadcast()) {
-            request.setMovedFrom(pull.offset()).setConnection(pull.connection().address());
-            if (recreated) {
-                // It may have committed its old offset to the new topic already.
-                request.setAction(ClassicAction.CLASSIC_SEEK).setOffset(0);
-            }
-        }
-        return queues.call(pull.exchange(), request.build(), TIMEOUT).thenApply(queue -> {
-            boolean reset = queue.getResetPending() && !pull.isBroadcast();
-            long wanted = pull.offset();
-            if (reset) {
-                wanted = queue.getOffset();
-            } else if (recreated) {
-                // Only a push consumer's commits are kept out of the new topic.
-                wanted = pull.isPush() && !pull.isBroadcast() ? queue.getOffset() : 0;
-            } else if (queue.hasReusedFrom() && wanted > lastCertain(pull, queue) && pull.followsResponses()) {
-                wanted = afterRecovery(pull, queue);
-            } else if (wanted > queue.getEndOffset() && pull.followsResponses()) {
-                // Of a deleted topic too. Moving to the end would skip the first messages of the new one.
-                wanted = pull.isBroadcast() ? 0 : queue.getOffset();
-            }
-            Fetched next = at(wanted, queue);
-            boolean moved = next.nextOffset() != pull.offset() || (reset && hasPrefetched(pull));
-            return respond(
-                    pull,
-                    topic.uid(),
-                    moved ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.PULL_RETRY_IMMEDIATELY,
-                    next);
-        });
+        ClassicQueueRequest request = offsetOf(pull)
+                .moveRequest(request(pull, topic), pull.connection().address(), recreated);
+        return queues.call(pull.exchange(), request, TIMEOUT)
+                .thenCompose(queue -> target(pull, queue, recreated)
+                        .thenApply(target -> respond(
+                                pull,
+                                topic.uid(),
+                                target.moved() ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.PULL_RETRY_IMMEDIATELY,
+                                at(target.offset(), queue))));
     }
 
-    /** A push consumer's retries of the messages after its group's offset may be lost too. */
-    private static long lastCertain(Pull pull, ClassicQueueResponse queue) {
-        return pull.commitOffset() > 0 && !pull.isBroadcast() && queue.getOffset() >= 0
-                ? Math.min(queue.getOffset(), queue.getReusedFrom())
-                : queue.getReusedFrom();
-    }
-
-    private static long afterRecovery(Pull pull, ClassicQueueResponse queue) {
-        if (pull.isBroadcast()) {
-            return queue.getReusedFrom();
+    private CompletableFuture<PullOffset.Target> target(Pull pull, ClassicQueueResponse queue, boolean recreated) {
+        PullOffset offset = offsetOf(pull);
+        PullOffset.Target target = offset.target(queue, recreated);
+        if (!offset.mayDropWanted(target, queue)) {
+            return CompletableFuture.completedFuture(target);
         }
-        return queue.getOffset() >= 0
-                ? queue.getOffset()
-                : Math.min(queue.getReusedFrom(), pull.hasUnfinished() ? pull.commitOffset() : pull.offset());
+        return pull.exchange()
+                .onLoop(RunningInfo.firstCached(pull.connection(), pull.group(), pull.topic(), pull.partition()))
+                .thenApply(first -> offset.refetching(first, target, queue));
     }
 
     CompletableFuture<Boolean> holdsLock(Pull pull, Topic topic) {
@@ -315,9 +277,8 @@ final class PullPositions {
     }
 
     private static Fetched at(long offset, ClassicQueueResponse queue) {
-        long min = queue.getLogStartOffset();
-        long max = queue.getEndOffset();
-        return new Fetched(List.of(), Math.max(min, Math.min(max, offset)), min, max);
+        return new Fetched(
+                List.of(), PullOffset.within(queue, offset), queue.getLogStartOffset(), queue.getEndOffset());
     }
 
     /** Null unless the pull continues where the last one on its connection ended. */

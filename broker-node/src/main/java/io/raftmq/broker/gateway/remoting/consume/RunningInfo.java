@@ -8,6 +8,7 @@ import io.raftmq.broker.gateway.remoting.route.QueueTables;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import java.time.Duration;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Asks a consumer for the state that its requests do not show. */
@@ -45,12 +46,24 @@ final class RunningInfo {
     /** Whether a lite pull consumer says that it has no message below the offset in its cache. Older clients do not say. */
     static CompletableFuture<Boolean> hasPolled(
             ClientConnection connection, String group, String topic, int partition, long offset) {
+        return firstCached(connection, group, topic, partition).thenApply(first -> first.orElse(-1) >= offset);
+    }
+
+    /** The lowest offset in a consumer's cache: Long.MAX_VALUE if that is empty, and absent if the consumer does not say. */
+    static CompletableFuture<OptionalLong> firstCached(
+            ClientConnection connection, String group, String topic, int partition) {
         return ask(connection, group)
                 .thenApply(info -> {
                     JsonNode cache = QueueTables.find(info, topic, partition);
-                    return cache.path("cachedMsgCount").asInt(-1) == 0
-                            || cache.path("cachedMsgMinOffset").asLong(-1) >= offset;
+                    long first = cache.path("cachedMsgCount").asInt(-1) == 0
+                            ? Long.MAX_VALUE
+                            : cache.path("cachedMsgMinOffset").asLong(-1);
+                    if (cache.path("transactionMsgCount").asInt() > 0) { // the messages in an orderly listener
+                        first = Math.min(
+                                first, cache.path("transactionMsgMinOffset").asLong());
+                    }
+                    return first < 0 ? OptionalLong.empty() : OptionalLong.of(first);
                 })
-                .exceptionally(thrown -> false);
+                .exceptionally(thrown -> OptionalLong.empty());
     }
 }

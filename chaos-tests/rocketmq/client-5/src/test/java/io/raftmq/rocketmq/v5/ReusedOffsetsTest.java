@@ -2,17 +2,24 @@ package io.raftmq.rocketmq.v5;
 
 import static io.raftmq.rocketmq.Clients.await;
 import static io.raftmq.rocketmq.Clients.bodies;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.rocketmq.Broker;
 import io.raftmq.rocketmq.Clients;
+import io.raftmq.simulation.Simulation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.regex.Pattern;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -23,6 +30,7 @@ import org.junit.jupiter.api.Test;
 class ReusedOffsetsTest {
     private static final String TOPIC = "orders";
     private static final String FORGOTTEN = "refunds";
+    private static final String PARTLY_KEPT = "prices";
 
     @Test
     @SuppressWarnings("deprecation")
@@ -31,13 +39,14 @@ class ReusedOffsetsTest {
         try (Broker broker = Broker.startSites("reused", 3, 1);
                 Clients clients = new Clients(broker)) {
             broker.raftmq("topic", "create", TOPIC, "--partitions", "1");
-            await(
-                    "the standby copy",
-                    () -> broker.raftmq("site", "status", "--json")
-                            .matches("(?s).*\"topic\": ?\"orders\"[^}]*\"complete\".*"));
+            broker.raftmq("topic", "create", PARTLY_KEPT, "--partitions", "1");
+            produce(broker, PARTLY_KEPT, "done", "kept-0", "kept-1");
+            awaitStandby(broker, PARTLY_KEPT);
+            awaitStandby(broker, TOPIC);
             List<String> nameServers = broker.values("namesrv");
             broker.stop(4);
             produce(broker, TOPIC, "lost-0", "lost-1");
+            produce(broker, PARTLY_KEPT, "lost");
             broker.raftmq("topic", "create", FORGOTTEN, "--partitions", "1");
             produce(broker, FORGOTTEN, "forgotten");
 
@@ -46,20 +55,34 @@ class ReusedOffsetsTest {
             broadcasting.setMessageModel(MessageModel.BROADCASTING);
             clustering.subscribe(FORGOTTEN, "*");
             broadcasting.subscribe(FORGOTTEN, "*");
+            DefaultMQPushConsumer slow = quick(clients.pushConsumer("displays", PARTLY_KEPT, "*"));
+            slow.setMessageModel(MessageModel.BROADCASTING);
             DefaultLitePullConsumer lite =
                     quick(clients.add(new DefaultLitePullConsumer("reports"), DefaultLitePullConsumer::shutdown));
             lite.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
             lite.subscribe(TOPIC, "*");
             lite.subscribe(FORGOTTEN, "*");
             // A consumer's start fails if it picks a name server that is down.
-            for (ClientConfig each : List.of(clustering, broadcasting, lite)) {
+            for (ClientConfig each : List.of(clustering, broadcasting, slow, lite)) {
                 each.setNamesrvAddr(nameServers.get(0));
             }
             lite.start();
             List<MessageExt> billed = Clients.collect(clustering);
             List<MessageExt> cached = Clients.collect(broadcasting);
+            CountDownLatch moved = new CountDownLatch(1);
+            List<MessageExt> displayed = collectOneUntil(moved, slow);
+            var slowQueues = slow.getDefaultMQPushConsumerImpl()
+                    .getRebalanceImpl()
+                    .getProcessQueueTable()
+                    .values();
+            await(
+                    "three prefetched messages",
+                    () -> displayed.size() == 2
+                            && slowQueues.stream()
+                                    .anyMatch(queue -> queue.getMsgCount().get() == 3));
+            var prefetched = slowQueues.iterator().next();
             lite.updateNameServerAddress(String.join(";", nameServers));
-            for (DefaultMQPushConsumer each : List.of(clustering, broadcasting)) {
+            for (DefaultMQPushConsumer each : List.of(clustering, broadcasting, slow)) {
                 each.getDefaultMQPushConsumerImpl()
                         .getmQClientFactory()
                         .getMQClientAPIImpl()
@@ -113,7 +136,47 @@ class ReusedOffsetsTest {
                 polled.addAll(lite.poll(20));
                 return bodies(polled).containsAll(expected);
             });
+
+            await("the move of the slow consumer", prefetched::isDropped);
+            moved.countDown();
+            await(
+                    "the surviving message that it had prefetched",
+                    () -> bodies(displayed).contains("kept-1"));
+            if (Simulation.isActive()) { // otherwise the client may be too slow to report its cache
+                assertThat(bodies(displayed)).containsOnlyOnce("done");
+            }
         }
+    }
+
+    /** Starts a consumer whose only thread blocks in its second message. */
+    private static List<MessageExt> collectOneUntil(CountDownLatch released, DefaultMQPushConsumer consumer)
+            throws Exception {
+        List<MessageExt> received = new CopyOnWriteArrayList<>();
+        consumer.setConsumeThreadMin(1);
+        consumer.setConsumeThreadMax(1);
+        consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
+            received.addAll(messages);
+            try {
+                if (received.size() > 1) {
+                    released.await();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+        });
+        consumer.start();
+        return received;
+    }
+
+    private static void awaitStandby(Broker broker, String topic) throws Exception {
+        long sentMs = System.currentTimeMillis();
+        Pattern copy = Pattern.compile("\"topic\": ?\"" + topic + "\"[^}]*\"complete\"[^}]*\"currentAsOfMs\": ?(\\d+)");
+        await(
+                "the standby copy of " + topic,
+                () -> copy.matcher(broker.raftmq("site", "status", "--json"))
+                        .results()
+                        .anyMatch(found -> Long.parseLong(found.group(1)) > sentMs));
     }
 
     /** Native messages have no unique key, so only their offsets identify them. */

@@ -1,0 +1,361 @@
+package io.raftmq.broker.gateway.remoting.consume;
+
+import io.raftmq.broker.gateway.remoting.consume.ModelConsumer.Kind;
+import io.raftmq.broker.gateway.remoting.consume.ModelGateway.Fault;
+import io.raftmq.broker.gateway.remoting.consume.ModelQueue.Message;
+import io.raftmq.broker.partition.decide.ClassicDecider;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A classic group of three consumers on one queue, the events that happen to it, and what must hold.
+ *
+ * <p>The broker has three known limits, in which a message can be skipped. The model avoids them:
+ *
+ * <ol>
+ *   <li>A reset, a recreated topic or the end of a split is announced only to the first member that pulls. The late commit of a member that had the queue before
+ *       still counts. The same holds for a lite pull consumer that a recovery has moved.
+ *   <li>A partition remembers only its last recovery. A recovery or recreation also loses the mark of a lite pull consumer's earlier move.
+ *   <li>Until a group has committed, only the leader knows where it began. Under a new leader a split may start after that offset.
+ * </ol>
+ *
+ * <p>Not modelled: seeks, retries, cohorts that stand by, {@link ReadAhead}, VIP ports, and nodes that disagree about the members.
+ */
+final class ClassicModel {
+    enum Action {
+        PRODUCE(10),
+        PULL(20),
+        CONSUME(10),
+        AUTO_COMMIT(4),
+        PERSIST(6),
+        DELIVER_COMMITS(4),
+        /** The last three at once. */
+        COMMIT(8),
+        REBALANCE(8),
+        HEARTBEAT(4),
+        WAIT(4),
+        /** All threads of one consumer take a turn. */
+        WORK(12),
+        // Each history has a random subset of the rest.
+        REASSIGN(3),
+        RECONNECT(2),
+        CRASH(2),
+        RESTART_GATEWAY(2),
+        CHANGE_LEADER(3),
+        TRIM(1),
+        RESET(3),
+        RECREATE(2),
+        CHANGE_FILTER(3),
+        RECOVER(2);
+
+        private final int weight;
+
+        Action(int weight) {
+            this.weight = weight;
+        }
+    }
+
+    /** Any event is possible in any state, so a failing history can be shortened. */
+    record Event(Action action, int consumer, int choice) {
+        @Override
+        public String toString() {
+            return action + " " + consumer + " " + choice;
+        }
+    }
+
+    private static final int CONSUMERS = 3;
+    private static final int EVENTS = 120;
+    private static final int SETTLING_ROUNDS = 12;
+    private static final int MAX_MOVES = 4;
+    private static final int ALL = 1_000;
+
+    private static final Set<Action> CAUSES_OF_MOVES = EnumSet.range(Action.TRIM, Action.RECOVER);
+
+    private final Kind kind;
+    private final ModelQueue queue = new ModelQueue();
+    private final ModelGateway gateway;
+    private final List<ModelConsumer> consumers = new ArrayList<>();
+    private final @Nullable StringBuilder trace;
+
+    /** By Raft index, the finished messages that each reset has made owed again. A recovery may lose the reset. */
+    private final TreeMap<Long, Set<Message>> reopened = new TreeMap<>();
+
+    private final Set<Action> happened = EnumSet.noneOf(Action.class);
+    private int firstInLine;
+    private long recoveredIndex;
+
+    ClassicModel(Kind kind, Fault fault, @Nullable StringBuilder trace) {
+        this.kind = kind;
+        this.trace = trace;
+        gateway = new ModelGateway(queue, fault);
+        Set<Message> shared = new LinkedHashSet<>();
+        for (int i = 0; i < CONSUMERS; i++) {
+            consumers.add(
+                    new ModelConsumer("c" + i, kind, gateway, kind == Kind.BROADCAST ? new LinkedHashSet<>() : shared));
+        }
+        consumers.forEach(gateway::heartbeat);
+        gateway.filters.add(1);
+        consumers.get(CONSUMERS - 1).reportsCache = false;
+    }
+
+    static List<Event> history(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Action> actions = new ArrayList<>();
+        for (Action action : Action.values()) {
+            if (action.compareTo(Action.WORK) <= 0 || random.nextBoolean()) {
+                actions.addAll(Collections.nCopies(action.weight, action));
+            }
+        }
+        return Stream.generate(() -> new Event(
+                        actions.get(random.nextInt(actions.size())),
+                        random.nextInt(CONSUMERS + 2) % CONSUMERS,
+                        random.nextInt(256)))
+                .limit(random.nextInt(EVENTS / 4, EVENTS))
+                .toList();
+    }
+
+    /** @throws AssertionError if an invariant is violated */
+    void run(List<Event> history) {
+        for (Event event : history) {
+            catchUpBefore(event.action());
+            happened.add(event.action());
+            apply(event.action(), consumers.get(event.consumer()), event.choice());
+            handOverAfterReset();
+            check(event, consumers.get(event.consumer()));
+        }
+        settle();
+    }
+
+    /** Limit 1. */
+    private void handOverAfterReset() {
+        if (happened.contains(Action.RESET)
+                || happened.contains(Action.RECREATE)
+                || (happened.contains(Action.CHANGE_FILTER) && queue.wasReset())
+                || (kind == Kind.LITE_PULL && happened.contains(Action.RECOVER))) {
+            for (ModelConsumer consumer : consumers) {
+                if (!isAssigned(consumer)) {
+                    consumer.rebalance(false, false);
+                    consumer.deliverCommits();
+                }
+            }
+        }
+    }
+
+    /** Limit 2. */
+    private void catchUpBefore(Action action) {
+        boolean losesState = action == Action.RECOVER || action == Action.RECREATE;
+        if ((action == Action.RECOVER && happened.contains(Action.RECOVER))
+                || (losesState && kind == Kind.LITE_PULL && moves() > 0)) {
+            settle();
+        }
+    }
+
+    /** Limit 3. */
+    private void forgetUnstoredStart() {
+        if (kind != Kind.BROADCAST && queue.committed() < 0 && !happened.contains(Action.RECREATE)) {
+            consumers.forEach(consumer -> consumer.owed.removeIf(consumer::hasFetched));
+        }
+    }
+
+    private void apply(Action action, ModelConsumer consumer, int choice) {
+        switch (action) {
+            case PRODUCE ->
+                produce(IntStream.rangeClosed(0, choice % 3)
+                        .map(i -> (choice >> (2 * i)) % 4 == 3 ? 2 : 1)
+                        .toArray());
+            case PULL -> IntStream.rangeClosed(0, choice / 64).forEach(i -> consumer.pull(1 + choice % 4));
+            case CONSUME -> consumer.consume(choice);
+            case AUTO_COMMIT -> consumer.autoCommit();
+            case PERSIST -> consumer.persist();
+            case COMMIT -> commit(consumer);
+            case DELIVER_COMMITS -> consumer.deliverCommits();
+            case REBALANCE -> consumer.rebalance(isAssigned(consumer), choice % 4 == 3);
+            case HEARTBEAT -> gateway.heartbeat(consumer);
+            case WAIT -> pass(choice % 4 == 3 ? ClassicDecider.LOCK_MS : 1_000);
+            case WORK -> work(consumer, 1 + choice % 8);
+            case REASSIGN -> firstInLine = consumers.indexOf(consumer);
+            case RECONNECT -> consumer.disconnect();
+            case CRASH -> consumer.crash();
+            case RESTART_GATEWAY -> restartGateway();
+            case CHANGE_LEADER -> {
+                queue.changeLeader();
+                forgetUnstoredStart();
+            }
+            case TRIM -> trim(retainedOffset(choice));
+            case RESET -> reset(retainedOffset(choice));
+            case RECREATE -> recreate();
+            case CHANGE_FILTER -> changeFilter(consumer);
+            case RECOVER -> recover(Math.max(recoveredIndex, queue.lastIndex() - choice % 12));
+        }
+    }
+
+    /** No commit passes a wanted message that no listener has seen. No consumer is moved needlessly, which would repeat messages. */
+    private void check(Object after, ModelConsumer consumer) {
+        if (trace != null) {
+            trace.append(String.format("%-22s %-40s %s%n", after, queue, consumer));
+        }
+        if (consumer.moves > 0 && Collections.disjoint(happened, CAUSES_OF_MOVES)) {
+            throw new AssertionError(consumer.id + " was moved without a cause");
+        }
+        long committed = queue.committed();
+        for (Message message : consumer.owed) {
+            if (message.offset < committed) {
+                throw new AssertionError("the committed offset " + committed + " has passed " + message);
+            }
+        }
+    }
+
+    /** Without further faults every consumer gets what it is owed after a few moves, and the committed offset follows. */
+    private void settle() {
+        consumers.forEach(gateway::heartbeat);
+        consumers.forEach(consumer -> consumer.moves = 0);
+        long end = queue.end();
+        for (int round = 0; round < SETTLING_ROUNDS; round++) {
+            int movesBefore = moves();
+            produce(1, 2);
+            pass(ClassicDecider.LOCK_MS / 3);
+            gateway.splitLingers &= round < 2;
+            for (ModelConsumer consumer : consumers) {
+                if (consumer.hasQueue() || isAssigned(consumer)) {
+                    consumer.pull(ALL);
+                    work(consumer, ALL);
+                    check("settling", consumer);
+                }
+            }
+            if (round >= 2
+                    && moves() == movesBefore
+                    && hasCommittedPast(end)
+                    && consumers.stream().allMatch(consumer -> consumer.owed.isEmpty())) {
+                break;
+            }
+        }
+        for (ModelConsumer consumer : consumers) {
+            if (consumer.moves > MAX_MOVES) {
+                throw new AssertionError(consumer.id + " does not settle: " + consumer.moves + " moves");
+            }
+            if (!consumer.owed.isEmpty()) {
+                throw new AssertionError(consumer.id + " never gets " + consumer.owed);
+            }
+        }
+        if (!hasCommittedPast(end)) {
+            throw new AssertionError("the committed offset stays at " + queue.committed());
+        }
+    }
+
+    private int moves() {
+        return consumers.stream().mapToInt(consumer -> consumer.moves).sum();
+    }
+
+    private boolean hasCommittedPast(long offset) {
+        return kind == Kind.BROADCAST || queue.committed() > offset;
+    }
+
+    private void work(ModelConsumer consumer, int messages) {
+        consumer.rebalance(isAssigned(consumer), false);
+        consumer.pull(messages);
+        int left = messages;
+        while (left > 0 && consumer.consume(0)) {
+            left--;
+        }
+        commit(consumer);
+    }
+
+    private static void commit(ModelConsumer consumer) {
+        consumer.autoCommit();
+        consumer.persist();
+        consumer.deliverCommits();
+    }
+
+    /** One member of each filter has the queue. Each learns of a change only at its own next rebalance. */
+    private boolean isAssigned(ModelConsumer consumer) {
+        int owner = firstInLine;
+        while (consumers.get(owner).filter != consumer.filter) {
+            owner = (owner + 1) % CONSUMERS;
+        }
+        return kind == Kind.BROADCAST || consumers.get(owner).equals(consumer);
+    }
+
+    private void pass(long ms) {
+        queue.pass(ms);
+        gateway.splitLingers &= ms < ClassicDecider.LOCK_MS;
+    }
+
+    private void produce(int... tags) {
+        queue.produce(tags).forEach(this::owe);
+    }
+
+    private void owe(Message message) {
+        consumers.stream()
+                .filter(consumer -> consumer.filter == message.tag)
+                .forEach(consumer -> consumer.owed.add(message));
+    }
+
+    private void waive(Predicate<Message> unwanted) {
+        consumers.forEach(consumer -> consumer.owed.removeIf(unwanted));
+    }
+
+    private long retainedOffset(int choice) {
+        return queue.start() + choice % (queue.end() - queue.start() + 1);
+    }
+
+    private void trim(long offset) {
+        if (offset < queue.end()) {
+            queue.trimBefore(offset);
+            waive(message -> message.offset < queue.start());
+        }
+    }
+
+    private void reset(long offset) {
+        if (kind == Kind.BROADCAST) {
+            return;
+        }
+        queue.reset(offset);
+        waive(message -> message.offset < offset);
+        Set<Message> again = new LinkedHashSet<>(queue.messages.subList((int) offset, (int) queue.end()));
+        again.removeAll(consumers.get(0).owed);
+        again.forEach(this::owe);
+        reopened.put(queue.lastIndex(), again);
+    }
+
+    private void recreate() {
+        queue.recreate();
+        waive(message -> true);
+        reopened.clear();
+        recoveredIndex = 0;
+    }
+
+    private void recover(long lastKept) {
+        restartGateway();
+        queue.recover(lastKept);
+        forgetUnstoredStart();
+        waive(message -> message.offset >= queue.end());
+        reopened.tailMap(lastKept, false).values().forEach(messages -> waive(messages::contains));
+        reopened.clear();
+        recoveredIndex = queue.lastIndex();
+    }
+
+    private void restartGateway() {
+        consumers.forEach(ModelConsumer::disconnect);
+        gateway.restart();
+    }
+
+    /** A filter counts for the messages that are sent while it has a member. */
+    private void changeFilter(ModelConsumer consumer) {
+        consumer.deliverCommits();
+        consumer.filter = 3 - consumer.filter;
+        gateway.heartbeat(consumer);
+        gateway.filters.clear();
+        consumers.forEach(member -> gateway.filters.add(member.filter));
+        consumer.owed.removeIf(message -> kind == Kind.BROADCAST || !gateway.filters.contains(message.tag));
+    }
+}

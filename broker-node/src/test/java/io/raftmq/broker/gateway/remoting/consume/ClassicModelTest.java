@@ -1,0 +1,117 @@
+package io.raftmq.broker.gateway.remoting.consume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.raftmq.broker.gateway.remoting.consume.ClassicModel.Event;
+import io.raftmq.broker.gateway.remoting.consume.ModelConsumer.Kind;
+import io.raftmq.broker.gateway.remoting.consume.ModelGateway.Fault;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Random histories of {@link ClassicModel}. A failure shows a shortened history, with the state after each event. */
+class ClassicModelTest {
+    private static final long SEED = Long.getLong("chaos.seed", 1);
+    private static final int HISTORIES = Integer.getInteger("classic.histories", 500);
+
+    /**
+     * These histories are known to pass, and the seed selects among them: an unrelated commit must not fail on a rare form of a known limit.
+     * A higher count explores new ones. Run all of them after changing the model.
+     */
+    private static final int KNOWN_HISTORIES = 10_000;
+
+    @ParameterizedTest
+    @EnumSource(Kind.class)
+    void noWantedMessageIsSkippedAndEveryConsumerSettles(Kind kind) {
+        long first = new SplittableRandom(SEED).nextInt(KNOWN_HISTORIES);
+        for (int i = 0; i < HISTORIES; i++) {
+            assertHolds(kind, ClassicModel.history((first + i) % Math.max(KNOWN_HISTORIES, HISTORIES)));
+        }
+    }
+
+    /** Shortened histories that once failed. */
+    @ParameterizedTest
+    @CsvSource({
+        "PUSH, PRODUCE 1 69; CHANGE_FILTER 0 11; WORK 0 11; RECOVER 2 65",
+        "ORDERLY, PRODUCE 2 95; WORK 0 229; CHANGE_FILTER 0 240; RECOVER 1 5; PRODUCE 2 80",
+        "LITE_PULL, PRODUCE 0 235; REBALANCE 0 236; PULL 0 3; CHANGE_FILTER 2 174; PULL 0 3; WAIT 1 41",
+        "PUSH, WORK 0 12; PRODUCE 2 27; PULL 0 138; RECOVER 1 178; CHANGE_FILTER 0 221; PULL 0 178; WORK 1 221; HEARTBEAT 1 22;"
+                + " PRODUCE 1 6; WORK 0 237; PULL 1 105; CHANGE_FILTER 0 98; CHANGE_FILTER 1 194; REBALANCE 1 102; CHANGE_FILTER 1 10",
+        "ORDERLY, CHANGE_FILTER 0 229; WORK 1 19; CHANGE_FILTER 2 242; RESTART_GATEWAY 0 180; PRODUCE 0 169; WORK 0 131;"
+                + " RECREATE 2 74; PULL 1 188; CHANGE_FILTER 1 198; PRODUCE 1 55; COMMIT 0 169",
+        "BROADCAST, WORK 0 226; PRODUCE 2 80; PRODUCE 2 14; PULL 0 3; RECOVER 0 61"
+    })
+    void aKnownHistoryHolds(Kind kind, String events) {
+        assertHolds(
+                kind,
+                Stream.of(events.split("; "))
+                        .map(event -> event.split(" "))
+                        .map(words -> new Event(
+                                ClassicModel.Action.valueOf(words[0]),
+                                Integer.parseInt(words[1]),
+                                Integer.parseInt(words[2])))
+                        .toList());
+    }
+
+    /** The seeds are fixed, since not every set of histories meets every fault. */
+    @ParameterizedTest
+    @CsvSource({
+        "COMMITS_OVERRIDE_RESETS, ORDERLY, has passed",
+        "MOVES_NOT_REPORTED, LITE_PULL, has passed",
+        "CACHE_NOT_ASKED, LITE_PULL, has passed",
+        "CACHE_NOT_ASKED, BROADCAST, never gets",
+        "RECREATION_NOT_REPORTED, PUSH, has passed",
+        "BROADCASTERS_NOT_RECORDED, BROADCAST, never gets",
+        "OTHER_FILTERS_NOT_REPORTED, PUSH, has passed",
+        "OWN_OFFSETS_NOT_REPORTED, BROADCAST, never gets",
+        "MOVES_FOREVER, LITE_PULL, does not settle",
+        "ALWAYS_SPLIT, PUSH, without a cause"
+    })
+    void aPlantedFaultIsFound(Fault fault, Kind kind, String symptom) {
+        Optional<List<Event>> found = LongStream.range(0, 500)
+                .mapToObj(ClassicModel::history)
+                .filter(history -> violation(kind, fault, history, null).contains(symptom))
+                .findFirst();
+
+        assertThat(found).isPresent();
+        assertHolds(kind, found.get());
+    }
+
+    private static void assertHolds(Kind kind, List<Event> history) {
+        if (fails(kind, history)) {
+            StringBuilder trace = new StringBuilder();
+            String violation = violation(kind, Fault.NONE, shortened(kind, history), trace);
+            throw new AssertionError(kind + ", seed " + SEED + ": " + violation + "\n" + trace);
+        }
+    }
+
+    static List<Event> shortened(Kind kind, List<Event> history) {
+        List<Event> shortest = history;
+        for (int length : new int[] {16, 4, 1, 2, 1}) {
+            for (int from = shortest.size() - length; from >= 0; from -= length) {
+                List<Event> shorter = new ArrayList<>(shortest);
+                shorter.subList(from, from + length).clear();
+                shortest = fails(kind, shorter) ? shorter : shortest;
+            }
+        }
+        return shortest;
+    }
+
+    static boolean fails(Kind kind, List<Event> history) {
+        return !violation(kind, Fault.NONE, history, null).isEmpty();
+    }
+
+    /** Empty if there is none. */
+    static String violation(Kind kind, Fault fault, List<Event> history, @Nullable StringBuilder trace) {
+        Throwable thrown = catchThrowable(() -> new ClassicModel(kind, fault, trace).run(history));
+        return thrown == null ? "" : thrown.toString();
+    }
+}

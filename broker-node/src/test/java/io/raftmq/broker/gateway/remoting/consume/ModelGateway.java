@@ -1,0 +1,262 @@
+package io.raftmq.broker.gateway.remoting.consume;
+
+import io.raftmq.broker.gateway.remoting.consume.ModelQueue.Message;
+import io.raftmq.broker.gateway.remoting.consume.PullOffset.Step;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicFilters;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import io.raftmq.client.wire.proto.ClassicQueueResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateway without sockets and futures. It runs {@link PullOffset}, {@link ClosedPositions} and {@link StalledResets.Pending}, and models
+ * what {@link PullPositions}, {@link CommitHandlers}, {@link BroadcastOffsets} and {@link FilterSplits} remember and send.
+ */
+final class ModelGateway {
+    /** A fault to plant. Most disable the defense against one cause of invalid offsets. */
+    enum Fault {
+        NONE,
+        COMMITS_OVERRIDE_RESETS,
+        MOVES_NOT_REPORTED,
+        CACHE_NOT_ASKED,
+        RECREATION_NOT_REPORTED,
+        BROADCASTERS_NOT_RECORDED,
+        OTHER_FILTERS_NOT_REPORTED,
+        OWN_OFFSETS_NOT_REPORTED,
+        MOVES_FOREVER,
+        /** A whole queue is treated as a split with one filter. A new leader then moves every consumer that is ahead of its commit. */
+        ALWAYS_SPLIT
+    }
+
+    record Pulled(List<Message> messages, long next, boolean moved) {}
+
+    private static final class Connection {
+        final StalledResets.Pending resets = new StalledResets.Pending();
+        String address = "";
+        /** Empty until the first heartbeat. */
+        String client = "";
+
+        long topicUid;
+        long next = -1;
+        Step step = Step.REQUESTED;
+        long recordedUid;
+        long givenUid;
+        long given;
+    }
+
+    /** The tags that members subscribe to; each is a filter. */
+    final Set<Integer> filters = new TreeSet<>();
+
+    /** The node remembers a split for a minute. */
+    boolean splitLingers;
+
+    private final ModelQueue queue;
+    private final Fault fault;
+    private final Map<ModelConsumer, Connection> connections = new HashMap<>();
+    private ClosedPositions<Long> closed = new ClosedPositions<>();
+    private int ports;
+
+    ModelGateway(ModelQueue queue, Fault fault) {
+        this.queue = queue;
+        this.fault = fault;
+    }
+
+    void heartbeat(ModelConsumer client) {
+        connection(client).client = client.id;
+    }
+
+    void disconnect(ModelConsumer client) {
+        Connection connection = connections.remove(client);
+        if (connection != null && connection.next >= 0) {
+            closed.add(connection.next, connection.topicUid);
+        }
+    }
+
+    void restart() {
+        connections.clear();
+        closed = new ClosedPositions<>();
+        splitLingers = false;
+    }
+
+    /** The committed offset, or the start of the queue. */
+    long query(ModelConsumer client) {
+        long offset = queue.call(request(client, ClassicAction.CLASSIC_QUERY)
+                        .setConnection(connection(client).address)
+                        .build())
+                .getOffset();
+        return offset >= 0 ? offset : queue.start();
+    }
+
+    long maxOffset(ModelConsumer client) {
+        connection(client).givenUid = queue.topicUid;
+        connection(client).given = queue.end();
+        return queue.end();
+    }
+
+    /** Returns whether the client holds the lock afterwards. */
+    boolean lock(ModelConsumer client, ClassicAction action) {
+        heartbeat(client);
+        return queue.call(request(client, action).build()).getLockHolder().equals(client.id);
+    }
+
+    void commit(ModelConsumer client, long offset) {
+        Connection connection = connection(client);
+        ClassicAction action = client.isPush() ? ClassicAction.CLASSIC_ADVANCE : ClassicAction.CLASSIC_SEEK;
+        var commit = request(client, fault == Fault.COMMITS_OVERRIDE_RESETS ? ClassicAction.CLASSIC_OVERWRITE : action)
+                .setOffset(offset)
+                .setConnection(connection.address)
+                .setFromStart(isRecreated());
+        ClassicQueueResponse outcome = queue.call(commit.build());
+        if (outcome == null) {
+            return;
+        }
+        if (outcome.getDoubted() && (client.firstCached().orElse(-1) >= offset || fault == Fault.CACHE_NOT_ASKED)) {
+            queue.call(commit.setAction(ClassicAction.CLASSIC_ADVANCE).build());
+        }
+        long target = Math.max(outcome.getOffset(), queue.start());
+        if (!client.isPush() || !outcome.getResetPending() || offset == target) {
+            connection.resets.followed(0);
+        } else if (connection.resets.seen(0, target, TimeUnit.MILLISECONDS.toNanos(queue.nowMs()))) {
+            client.move(connection.resets.takeOverdue().get(0));
+        }
+    }
+
+    /** Null if the pull fails, and the client will repeat it. */
+    @Nullable
+    Pulled pull(ModelConsumer client, long offset, long commitOffset, int most) {
+        Connection connection = connection(client);
+        if (connection.next != offset || (connection.topicUid != queue.topicUid && offset == 0)) {
+            boolean resumes = offset > 0 && client.isBroadcast() && connection.next < 0;
+            connection.topicUid = resumes ? closed.take(offset, queue.topicUid) : queue.topicUid;
+            connection.next = offset;
+            connection.step = Step.REQUESTED;
+        }
+        PullOffset pull = new PullOffset(
+                offset,
+                commitOffset,
+                client.isPush(),
+                true,
+                client.isBroadcast(),
+                client.isPush() && commitOffset < offset,
+                connection.step);
+        if (connection.topicUid != queue.topicUid) {
+            return move(client, pull, true);
+        }
+        boolean given = connection.givenUid == queue.topicUid && connection.given == offset;
+        if (client.isBroadcast()
+                && isRecreated()
+                && connection.recordedUid != queue.topicUid
+                && fault != Fault.BROADCASTERS_NOT_RECORDED) {
+            boolean current = pull.continues() || offset == 0 || given;
+            if (!connection.client.isEmpty()) {
+                var resume = request(client, ClassicAction.CLASSIC_RESUME).setOffset(current ? 0 : offset);
+                if (queue.call(resume.build()).getResetPending()) {
+                    return move(client, pull, true);
+                }
+                connection.recordedUid = queue.topicUid;
+            } else if (!current) {
+                return null;
+            }
+        }
+        var fence = pull.describe(given || fault == Fault.OWN_OFFSETS_NOT_REPORTED, isRecreated(), isRecreated())
+                .setClientId(connection.client);
+        filters(client).ifPresent(fence::setFilters);
+        ErrorCode refusal = queue.fetch(fence.build(), offset);
+        if (refusal == null) {
+            return read(client, offset, most);
+        }
+        return refusal == ErrorCode.POSITION_RESET || refusal == ErrorCode.OFFSET_OUT_OF_RANGE
+                ? move(client, pull, false)
+                : null;
+    }
+
+    private @Nullable Pulled read(ModelConsumer client, long offset, int most) {
+        // A client that is not known as a member stops where the members' filters disagree. Only a lite pull names its
+        // filter.
+        boolean unknown = isSplit(client) && connection(client).client.isEmpty();
+        List<Message> passed = queue.messages.subList((int) offset, (int) Math.min(queue.end(), offset + most)).stream()
+                .takeWhile(message -> !unknown || (!client.isPush() && message.tag == client.filter))
+                .toList();
+        if (passed.isEmpty() && offset < queue.end()) {
+            return null;
+        }
+        List<Message> matching =
+                passed.stream().filter(message -> message.tag == client.filter).toList();
+        return respond(client, new Pulled(matching, offset + passed.size(), false));
+    }
+
+    private @Nullable Pulled move(ModelConsumer client, PullOffset pull, boolean ofDeletedTopic) {
+        ClassicQueueRequest request = pull.moveRequest(
+                request(client, ClassicAction.CLASSIC_QUERY), connection(client).address, ofDeletedTopic);
+        ClassicQueueResponse state = queue.call(
+                fault == Fault.MOVES_NOT_REPORTED
+                        ? request.toBuilder().clearMovedFrom().build()
+                        : request);
+        if (state == null) {
+            return null;
+        }
+        PullOffset.Target target = pull.target(state, ofDeletedTopic);
+        if (pull.mayDropWanted(target, state) && fault != Fault.CACHE_NOT_ASKED) {
+            target = pull.refetching(client.firstCached(), target, state);
+        }
+        return respond(
+                client,
+                new Pulled(List.of(), fault == Fault.MOVES_FOREVER ? pull.offset() : target.offset(), target.moved()));
+    }
+
+    private Pulled respond(ModelConsumer client, Pulled response) {
+        Connection connection = connection(client);
+        connection.topicUid = queue.topicUid;
+        connection.next = response.next();
+        connection.step = response.moved() ? Step.MOVED : Step.SERVED;
+        return response;
+    }
+
+    private boolean isRecreated() {
+        return queue.topicUid > 1 && fault != Fault.RECREATION_NOT_REPORTED;
+    }
+
+    private boolean isSplit(ModelConsumer client) {
+        return (filters.size() > 1 || fault == Fault.ALWAYS_SPLIT) && !client.isBroadcast();
+    }
+
+    private Optional<ClassicFilters> filters(ModelConsumer client) {
+        splitLingers |= isSplit(client);
+        if (!splitLingers) {
+            return Optional.empty();
+        }
+        ClassicFilters.Builder all = ClassicFilters.newBuilder().setSplit(isSplit(client));
+        if (!connection(client).client.isEmpty()) {
+            all.setOwn(client.filter);
+            filters.stream()
+                    .filter(other -> other != client.filter && fault != Fault.OTHER_FILTERS_NOT_REPORTED)
+                    .forEach(all::addOthers);
+        }
+        return Optional.of(all.build());
+    }
+
+    private ClassicQueueRequest.Builder request(ModelConsumer client, ClassicAction action) {
+        var request = ClassicQueueRequest.newBuilder()
+                .setGroup(ModelQueue.GROUP)
+                .setAction(action)
+                .setClientId(connection(client).client);
+        filters(client).ifPresent(request::setFilters);
+        return request;
+    }
+
+    private Connection connection(ModelConsumer client) {
+        return connections.computeIfAbsent(client, absent -> {
+            Connection connection = new Connection();
+            connection.address = "port " + ++ports;
+            return connection;
+        });
+    }
+}

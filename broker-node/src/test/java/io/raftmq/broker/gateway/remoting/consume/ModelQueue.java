@@ -1,0 +1,194 @@
+package io.raftmq.broker.gateway.remoting.consume;
+
+import io.raftmq.broker.partition.PartitionJumps;
+import io.raftmq.broker.partition.TestPartition;
+import io.raftmq.broker.partition.decide.ClassicDecider;
+import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ClassicPull;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import io.raftmq.client.wire.proto.ClassicQueueResponse;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.client.wire.proto.ReadFence;
+import io.raftmq.client.wire.proto.ResetOffsetRequest;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A real partition behind the calls that {@code FetchHandler} and {@code ClassicQueueHandler} make, and the messages in it. */
+final class ModelQueue {
+    static final String GROUP = "g";
+
+    /** Compared by identity: a recreated topic and a recovery use offsets again. */
+    static final class Message {
+        final long offset;
+        final int tag;
+
+        Message(long offset, int tag) {
+            this.offset = offset;
+            this.tag = tag;
+        }
+
+        @Override
+        public String toString() {
+            return offset + "/tag" + tag;
+        }
+    }
+
+    final List<Message> messages = new ArrayList<>();
+    long topicUid = 1;
+
+    private final List<Long> terms = new ArrayList<>();
+    private TestPartition partition = new TestPartition();
+    private long leadingMs;
+
+    long start() {
+        return partition.machine.logStartOffset();
+    }
+
+    long end() {
+        return messages.size();
+    }
+
+    long committed() {
+        CommittedOffset stored = partition.machine.groups().committed(GROUP);
+        return stored == null ? CommittedOffset.NONE : stored.offset();
+    }
+
+    boolean wasReset() {
+        CommittedOffset stored = partition.machine.groups().committed(GROUP);
+        return stored != null && stored.resets() > 0;
+    }
+
+    long lastIndex() {
+        return partition.index;
+    }
+
+    long nowMs() {
+        return partition.now;
+    }
+
+    void pass(long ms) {
+        partition.commitAll();
+        partition.now += ms;
+        leadingMs += ms;
+    }
+
+    List<Message> produce(int... tags) {
+        partition.produce(tags.length);
+        for (int tag : tags) {
+            messages.add(new Message(end(), tag));
+        }
+        return messages.subList(messages.size() - tags.length, messages.size());
+    }
+
+    void trimBefore(long offset) {
+        long index = partition.machine.messages().floor(offset).raftIndex();
+        partition.commitAll();
+        partition.committed(partition.leader.decideTrim(new Retention(-1, -1, index), partition.now));
+    }
+
+    void reset(long offset) {
+        var request = ResetOffsetRequest.newBuilder().setGroup(GROUP).setOffset(offset);
+        partition.committed(
+                partition.leader.decideResetOffset(request.build(), GroupMode.QUEUE_BOUND, 1, partition.now));
+    }
+
+    /** Loses the leader's memory, and what pulls have appended since the last request that waited. */
+    void changeLeader() {
+        noteTerms();
+        partition.reload();
+        partition.leaderChange();
+        leadingMs = 0;
+    }
+
+    void recreate() {
+        topicUid++;
+        keepEntries(0);
+        changeLeader();
+    }
+
+    /** Loses all entries after an index, as {@code raftmq recover} may. */
+    void recover(long lastKept) {
+        keepEntries(lastKept);
+        partition.term += PartitionJumps.TERMS;
+        partition.commit(PartitionJumps.entry(true), partition.term);
+        changeLeader();
+    }
+
+    private void keepEntries(long count) {
+        noteTerms();
+        TestPartition old = partition;
+        partition = new TestPartition();
+        partition.machine.stopLeading();
+        terms.subList((int) count, terms.size()).clear();
+        terms.forEach(term -> partition.commit(old.log.get(partition.index + 1), term));
+        partition.now = old.now;
+        partition.term = old.term;
+        messages.subList((int) partition.machine.endOffset(), messages.size()).clear();
+    }
+
+    private void noteTerms() {
+        while (terms.size() < partition.index) {
+            terms.add(partition.term);
+        }
+    }
+
+    /** Null if the request is refused. */
+    @Nullable
+    ClassicQueueResponse call(ClassicQueueRequest request) {
+        ClassicDecider classic = partition.leader.classic();
+        Decision<ClassicQueue> decision = classic.decide(request, 1, now());
+        if (decision instanceof Decision.Refused) {
+            return null;
+        }
+        ClassicQueue queue = partition.committed(decision);
+        var response = ClassicQueueResponse.newBuilder()
+                .setLogStartOffset(start())
+                .setEndOffset(end())
+                .setOffset(queue.offset())
+                .setResetPending(queue.resetPending())
+                .setLockHolder(queue.holder())
+                .setDoubted(classic.isDoubted(request, queue));
+        classic.reusedFrom(request.getClientId(), queue, partition.now).ifPresent(response::setReusedFrom);
+        return response.build();
+    }
+
+    /** Why the fetch is refused, or null. */
+    @Nullable
+    ErrorCode fetch(ClassicPull pull, long offset) {
+        ClassicDecider classic = partition.leader.classic();
+        ReadFence fence =
+                ReadFence.newBuilder().setGroup(GROUP).setClassic(pull).build();
+        if (pull.getCommitOffset() > 0 || pull.getFromStart() || pull.hasFilters()) {
+            classic.startWithPull(fence, offset, 1, now());
+            classic.commitWithPull(fence, 1, now());
+        }
+        if (classic.verifiesClients(partition.now)) {
+            classic.verifyWithPull(fence, offset, 1, now());
+        }
+        Decision.Refused<ClassicQueue> refused = classic.checkPull(fence, offset, now());
+        if (refused != null) {
+            return refused.code();
+        }
+        if (offset < start() || offset > end()) {
+            return ErrorCode.OFFSET_OUT_OF_RANGE;
+        }
+        partition.leader.reads().fetched(pull.getBroadcast() ? "" : GROUP, offset, offset, List.of());
+        return null;
+    }
+
+    private ClassicDecider.Now now() {
+        return new ClassicDecider.Now(partition.now, leadingMs);
+    }
+
+    @Override
+    public String toString() {
+        CommittedOffset stored = partition.machine.groups().committed(GROUP);
+        return "[" + start() + ", " + end() + ") committed " + committed()
+                + (stored == null ? "" : " " + stored.metadata().replace('\u0001', ' '));
+    }
+}
