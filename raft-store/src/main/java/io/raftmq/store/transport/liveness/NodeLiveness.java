@@ -190,6 +190,7 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     @Override
     public void onDiskReport(NodeAddress peer, DiskReport report) {
         disks.reported(peer, report);
+        overload.onDiskStall(peer, TimeUnit.MILLISECONDS.toNanos(report.stalledMillis()), System.nanoTime());
     }
 
     @Override

@@ -23,7 +23,14 @@ public final class Overload {
     private static final long MAX_SLACK_NANOS = TimeUnit.SECONDS.toNanos(8);
     private static final int MARGIN = 2;
 
-    private record Peer(RecentDelay pings, RecentDelay votes) {}
+    /** A vote waits for the write in progress, for the new term and for the vote itself. */
+    private static final int FSYNCS_PER_VOTE = 3;
+
+    private record Peer(RecentDelay pings, RecentDelay votes, RecentDelay disk) {
+        long voteDelay(long nowNanos) {
+            return Math.max(votes.longest(nowNanos), FSYNCS_PER_VOTE * disk.longest(nowNanos));
+        }
+    }
 
     private final RecentDelay own = new RecentDelay();
     private final Map<NodeAddress, Peer> peers = new HashMap<>();
@@ -55,6 +62,11 @@ public final class Overload {
         of(peer).votes.add(roundTripNanos, nowNanos);
     }
 
+    /** Predicts slow votes. Otherwise each voter would learn of them only by losing several elections. */
+    synchronized void onDiskStall(NodeAddress peer, long stalledNanos, long nowNanos) {
+        of(peer).disk.add(stalledNanos, nowNanos);
+    }
+
     synchronized void forget(NodeAddress peer) {
         peers.remove(peer);
     }
@@ -63,7 +75,7 @@ public final class Overload {
     synchronized void update(Predicate<NodeAddress> isSuspect, long nowNanos) {
         long delay = Math.max(own.longest(nowNanos), ofMajority(peer -> peer.pings.longest(nowNanos), isSuspect));
         detectionSlackNanos = Math.max(toleratedNanos, slack(delay));
-        requestSlackNanos = slack(Math.max(delay, ofMajority(peer -> peer.votes.longest(nowNanos), isSuspect)));
+        requestSlackNanos = slack(Math.max(delay, ofMajority(peer -> peer.voteDelay(nowNanos), isSuspect)));
     }
 
     /** For failure detection. */
@@ -105,7 +117,7 @@ public final class Overload {
     }
 
     private Peer of(NodeAddress peer) {
-        return peers.computeIfAbsent(peer, first -> new Peer(new RecentDelay(), new RecentDelay()));
+        return peers.computeIfAbsent(peer, first -> new Peer(new RecentDelay(), new RecentDelay(), new RecentDelay()));
     }
 
     private static long slack(long delayNanos) {
