@@ -9,8 +9,10 @@ import io.raftmq.meta.limit.LimitUsage;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,6 +35,7 @@ final class Dispatch {
     private final int maxInFlight;
     private final OutageShare outages;
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final Set<CompletableFuture<WebResponse>> unanswered = ConcurrentHashMap.newKeySet();
 
     /** @param logins null with {@code access=off} */
     Dispatch(
@@ -98,15 +101,32 @@ final class Dispatch {
         usage.add(Limit.HTTP_REQUESTS, inFlight.get(), maxInFlight);
     }
 
+    /** For when the node's event loops stop and the port stays open: calls that wait on those loops would never complete. */
+    void failUnanswered() {
+        unanswered.forEach(result -> result.completeExceptionally(HttpError.stopping()));
+    }
+
     /** Bounds the requests in flight, so that they cannot occupy every connection. */
     private CompletableFuture<WebResponse> counted(Received request, Callable<CompletableFuture<WebResponse>> work) {
         boolean full = inFlight.incrementAndGet() > maxInFlight;
-        CompletableFuture<WebResponse> result = full
+        CompletableFuture<WebResponse> result = new CompletableFuture<>();
+        unanswered.add(result);
+        CompletableFuture<WebResponse> handled = full
                 ? CompletableFuture.failedFuture(HttpError.busy(
                         maxInFlight + " HTTP requests are in flight; retry later, or raise http.max-connections"))
                 : attempt(work);
+        var unused = handled.whenComplete((response, thrown) -> {
+            if (thrown == null) {
+                result.complete(response);
+            } else {
+                result.completeExceptionally(thrown);
+            }
+        });
         return result.exceptionally(thrown -> plain(request, HttpError.of(thrown)))
-                .whenComplete((response, never) -> inFlight.decrementAndGet());
+                .whenComplete((response, never) -> {
+                    unanswered.remove(result);
+                    inFlight.decrementAndGet();
+                });
     }
 
     private CompletableFuture<WebResponse> admit(

@@ -53,6 +53,10 @@ public final class HttpError extends RuntimeException {
         return of(FailureCode.UNAUTHENTICATED, message, false);
     }
 
+    static HttpError stopping() {
+        return of(FailureCode.CLOSED, "the node is stopping", true);
+    }
+
     static HttpError busy(String message) {
         return of(FailureCode.BUSY, message, false);
     }
@@ -78,7 +82,7 @@ public final class HttpError extends RuntimeException {
         } else if (thrown instanceof TimeoutException) {
             return of(FailureCode.TIMED_OUT, "the request did not complete in time", true);
         } else if (thrown instanceof InterruptedException) {
-            return of(FailureCode.CLOSED, "the node is stopping", true);
+            return stopping();
         }
         LOG.error("http: unexpected error", thrown);
         return of(FailureCode.INTERNAL, "internal error; see the node's log", true);

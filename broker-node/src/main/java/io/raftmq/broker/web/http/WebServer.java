@@ -140,9 +140,12 @@ public final class WebServer implements AutoCloseable {
         return pool;
     }
 
-    /** From now on handlers can call the cluster; until then, and after null, {@link WebRequest#client} is a 503. */
+    /** From now on handlers can call the cluster; until then, and after null, {@link WebRequest#client} is a 503. Null also fails the requests in flight. */
     public void serve(@Nullable InProcessClients clients) {
         gate.serve(clients);
+        if (clients == null && !closed.get()) {
+            dispatch.failUnanswered();
+        }
     }
 
     public int port() {

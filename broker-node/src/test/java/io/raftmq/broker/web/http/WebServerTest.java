@@ -218,6 +218,22 @@ class WebServerTest {
     }
 
     @Test
+    void aNodeThatPausesAnswersTheRequestsInFlight() throws Exception {
+        Semaphore entered = new Semaphore(0);
+        router.addAsync("GET", "/api/poll", Need.OBSERVE, request -> {
+            entered.release();
+            return new CompletableFuture<>();
+        });
+        start(Map.of());
+        Socket pending = send(request("GET /api/poll", ""));
+        entered.acquire();
+
+        server.serve(null);
+
+        assertThat(read(pending)).startsWith("HTTP/1.1 503").contains("\"outcomeUnknown\":true");
+    }
+
+    @Test
     void blockedHandlersHoldUpOnlyTheirOwnSubject() throws Exception {
         Semaphore entered = new Semaphore(0);
         CompletableFuture<WebResponse> later = new CompletableFuture<>();
