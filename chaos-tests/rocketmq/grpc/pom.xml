@@ -81,6 +81,7 @@
                 <testInclude>io/raftmq/chaos/tier/TestStore.java</testInclude>
                 <testInclude>io/raftmq/chaos/tier/TierProbe.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/ageing/*.java</testInclude>
+                <testInclude>io/raftmq/rocketmq/combination/*.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/delivery/*.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/grpc/*.java</testInclude>
                 <testInclude>io/raftmq/rocketmq/Broker*.java</testInclude>

@@ -10,6 +10,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -74,10 +75,14 @@ final class HttpWorker {
     }
 
     private JsonNode post(String action, Map<String, Object> body) throws IOException, InterruptedException {
-        try {
-            return postToNextNode(action, body);
-        } catch (ConnectException nodeDown) {
-            return postToNextNode(action, body);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return postToNextNode(action, body);
+            } catch (ConnectException nodeDown) {
+                if (attempt >= nodes.size()) {
+                    throw nodeDown;
+                }
+            }
         }
     }
 
@@ -87,6 +92,7 @@ final class HttpWorker {
                 HttpRequest.newBuilder(URI.create("http://" + node + "/api/v1/groups/"
                                 + member.group().name() + "/" + action))
                         .header("Content-Type", "application/json")
+                        .timeout(Duration.ofMillis(Site.TIMEOUT_MS))
                         .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());

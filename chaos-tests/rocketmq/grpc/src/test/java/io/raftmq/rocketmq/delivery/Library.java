@@ -104,6 +104,18 @@ public enum Library {
 
     private static AutoCloseable startClassic(DefaultMQPushConsumer consumer, Site site, Member member)
             throws Exception {
+        consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
+            context.setDelayLevelWhenNextConsume(1);
+            return member.listener().test(new String(messages.get(0).getBody(), UTF_8))
+                    ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS
+                    : ConsumeConcurrentlyStatus.RECONSUME_LATER;
+        });
+        return startWithOwnListener(consumer, site, member);
+    }
+
+    /** Starts a classic consumer whose listener is registered already. */
+    public static AutoCloseable startWithOwnListener(DefaultMQPushConsumer consumer, Site site, Member member)
+            throws Exception {
         ClientSettings.configure(consumer, site.nameServers());
         consumer.setInstanceName(member.id());
         consumer.setConsumeThreadMin(THREADS);
@@ -115,12 +127,6 @@ public enum Library {
         for (var subscription : member.subscriptions().entrySet()) {
             consumer.subscribe(subscription.getKey(), subscription.getValue());
         }
-        consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
-            context.setDelayLevelWhenNextConsume(1);
-            return member.listener().test(new String(messages.get(0).getBody(), UTF_8))
-                    ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS
-                    : ConsumeConcurrentlyStatus.RECONSUME_LATER;
-        });
         synchronized (CLASSIC) {
             consumer.start();
             // A later client with this id then gets its own connections, as it would in another process.
