@@ -16,6 +16,9 @@ public final class ReleaseBuild {
         default -> throw new IllegalArgumentException("-Drelease.from must be 0.2.0 or 0.3.0, not " + VERSION);
     };
 
+    /** The highest level of today's build. */
+    public static final int CURRENT_FEATURE_LEVEL = 5;
+
     /** The root of today's checkout. */
     public static final Path CURRENT = Path.of(System.getProperty("raftmq.deploy", "../deploy"))
             .toAbsolutePath()

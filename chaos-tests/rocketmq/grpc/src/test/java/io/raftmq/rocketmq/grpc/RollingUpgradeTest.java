@@ -35,10 +35,14 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class RollingUpgradeTest {
     private static final int PARTITIONS = 3;
-    private static final ClusterSettings NEW_LEVEL = new ClusterSettings(ReleaseBuild.FEATURE_LEVEL + 1, null, null);
+    private static final ClusterSettings NEW_LEVEL =
+            new ClusterSettings(ReleaseBuild.CURRENT_FEATURE_LEVEL, null, null);
 
     /** Twice the number of Raft groups: the partitions, the classic group's retry topic and the metadata. */
     private static final int STATE_CHECKS = 2 * (PARTITIONS + 2);
+
+    /** A full drain waits up to 30 s at each node for the gRPC client's route poll. RollingRestartTest covers that. */
+    private static final String SHORT_DRAIN = "rocketmq.drain-time=2s";
 
     @Test
     @Timeout(900) // includes building the release
@@ -46,7 +50,8 @@ class RollingUpgradeTest {
         Path released = ReleaseBuild.root().resolve("deploy");
         List<Integer> nodes = new ArrayList<>(List.of(1, 2, 3));
         Collections.shuffle(nodes, new Random(Long.getLong("chaos.seed", 1)));
-        try (Broker broker = Broker.startRelease(released, "upgrade", nodes.size(), "state.check.interval=1s");
+        try (Broker broker =
+                        Broker.startRelease(released, "upgrade", nodes.size(), "state.check.interval=1s", SHORT_DRAIN);
                 RaftMqClient client = RaftMqClient.connect(broker.bootstrap());
                 UpgradeTraffic traffic = new UpgradeTraffic()) {
             Admin admin = client.admin();

@@ -55,9 +55,11 @@ final class UpgradeTraffic implements AutoCloseable {
 
     /** Waits until every producer has sent more, and every group has processed more. */
     void awaitProgress() throws Exception {
+        List<Long> sentBefore = CLIENTS.stream().map(this::sentBy).toList();
+        List<Long> doneBefore = CLIENTS.stream().map(this::processedBy).toList();
         for (String client : CLIENTS) {
-            long sent = sentBy(client);
-            long done = processedBy(client);
+            long sent = sentBefore.get(CLIENTS.indexOf(client));
+            long done = doneBefore.get(CLIENTS.indexOf(client));
             try {
                 Fixture.await(
                         "progress of " + client,
