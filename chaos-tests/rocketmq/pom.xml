@@ -10,7 +10,7 @@
   <artifactId>rocketmq-tests</artifactId>
   <packaging>pom</packaging>
   <name>RaftMQ RocketMQ tests</name>
-  <description>RocketMQ's own clients against a cluster started by deploy/cluster. Each module has its client's own class path.</description>
+  <description>RocketMQ's own clients against a cluster of the shipped jars. Each module has its client's own class path.</description>
 
   <modules>
     <module>client-5</module>

@@ -30,11 +30,14 @@ final class BrokerProcesses implements BrokerNodes {
             cluster("stop");
         }
         layout.deleteAll();
-        List<String> start = new ArrayList<>(
-                List.of("start", "--nodes", "" + layout.ids().size(), "--base-port", "" + layout.basePort()));
-        layout.overrides().forEach(setting -> start.addAll(List.of("--set", setting)));
+        try {
+            // The script keeps its --set options there. Passing them would start another JVM to check them.
+            Files.write(Files.createDirectories(layout.directory()).resolve("settings"), layout.overrides());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
-        cluster(start);
+        cluster(List.of("start", "--nodes", "" + layout.ids().size(), "--base-port", "" + layout.basePort()));
     }
 
     void useCurrentBuild() {

@@ -10,13 +10,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.compression.CompressionType;
@@ -43,15 +40,8 @@ class MixedUseTest {
     @BeforeAll
     static void loadTheNativeClient() throws Exception {
         assumeTrue(Broker.isRaftMq(), "RocketMQ has no native side");
-        List<URL> path = new ArrayList<>(
-                List.of(Broker.class.getProtectionDomain().getCodeSource().getLocation()));
-        try (Stream<Path> jars = Files.list(Broker.lib())) {
-            for (Path jar : jars.toList()) {
-                path.add(jar.toUri().toURL());
-            }
-        }
-        nativeSide = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())
-                .loadClass("io.raftmq.rocketmq.NativeSide");
+        URL[] tests = {Broker.class.getProtectionDomain().getCodeSource().getLocation()};
+        nativeSide = new URLClassLoader(tests, BrokerLoader.get()).loadClass("io.raftmq.rocketmq.NativeSide");
     }
 
     @AfterEach
@@ -123,15 +113,8 @@ class MixedUseTest {
 
     @SuppressWarnings("unchecked")
     private <T> List<T> callNative(String method, Class<?> type, Object argument) throws Exception {
-        Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
-        thread.setContextClassLoader(nativeSide.getClassLoader());
-        try {
-            return (List<T>) nativeSide
-                    .getMethod(method, String.class, String.class, type)
-                    .invoke(null, Broker.shared().bootstrap(), topic, argument);
-        } finally {
-            thread.setContextClassLoader(before);
-        }
+        return (List<T>) BrokerLoader.inside(() -> nativeSide
+                .getMethod(method, String.class, String.class, type)
+                .invoke(null, Broker.shared().bootstrap(), topic, argument));
     }
 }
