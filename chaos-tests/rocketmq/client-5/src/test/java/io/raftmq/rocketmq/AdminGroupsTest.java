@@ -179,7 +179,6 @@ class AdminGroupsTest {
                 .invoke(consumer, model.getField("BROADCASTING").get(null));
         List<MessageExt> received = Clients.collect(consumer);
         await("the messages", () -> received.size() >= 2);
-        f.clients.awaitMembers(consumer, 1);
         runUntil("BROADCASTING", ConsumerConnectionSubCommand::new, "-g " + f.group);
 
         run(new ResetOffsetByTimeCommand(), "-g " + f.group + " -t " + f.topic + " -s 1");

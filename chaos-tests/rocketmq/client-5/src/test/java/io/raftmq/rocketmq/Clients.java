@@ -14,9 +14,7 @@ import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
-import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
-import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
@@ -109,30 +107,6 @@ public final class Clients implements AutoCloseable {
         });
         consumer.start();
         return received;
-    }
-
-    /**
-     * Waits until every node lists that many members of the consumer's group. Nodes learn of each other's clients with a delay.
-     * While their lists differ, a member may take a queue, drop it and take it again, which repeats messages.
-     */
-    @SuppressWarnings("deprecation") // the only way to ask a given node
-    public void awaitMembers(DefaultMQPushConsumer consumer, int count) throws Exception {
-        if (!Broker.isRaftMq()) {
-            return; // RocketMQ's name servers know no members
-        }
-        MQClientAPIImpl api =
-                consumer.getDefaultMQPushConsumerImpl().getmQClientFactory().getMQClientAPIImpl();
-        for (String node : broker.values("namesrv")) {
-            await(count + " members at " + node, () -> {
-                try {
-                    return api.getConsumerIdListByGroup(node, consumer.getConsumerGroup(), TIMEOUT_MS)
-                                    .size()
-                            == count;
-                } catch (MQBrokerException noMembers) {
-                    return false;
-                }
-            });
-        }
     }
 
     @Override

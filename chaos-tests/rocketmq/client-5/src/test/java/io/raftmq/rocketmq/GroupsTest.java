@@ -51,7 +51,6 @@ class GroupsTest {
         second.suspend();
         List<MessageExt> ofFirst = collect(first);
         List<MessageExt> ofSecond = collect(second);
-        clients.awaitMembers(first, 2);
         first.resume();
         second.resume();
         await(
@@ -62,7 +61,6 @@ class GroupsTest {
         await("two messages each", () -> ofFirst.size() == 2 && ofSecond.size() == 2);
         topic.awaitConsumed(second);
         second.shutdown();
-        clients.awaitMembers(first, 1);
         sent.addAll(topic.sendToAll("b"));
         await("the later messages", () -> bodies(ofFirst).containsAll(sent.subList(4, 8)));
         topic.awaitConsumed(first);
@@ -84,10 +82,7 @@ class GroupsTest {
 
         topic.send("paid", "next");
         DefaultMQPushConsumer after = clients.pushConsumer(group, topic.name(), "*");
-        after.suspend();
         List<MessageExt> late = collect(after);
-        clients.awaitMembers(after, 1);
-        after.resume();
         await("the next message", () -> bodies(late).contains("next"));
         topic.awaitConsumed(after);
         assertThat(bodies(late)).containsExactly("next");
@@ -137,8 +132,7 @@ class GroupsTest {
 
         List<String> forBoth = topic.sendToAll("a");
         List<String> onlyForWider = topic.sendToAll("b");
-        // Not by count: a client that asks a node whose member list lags takes both queues for a moment, and repeats
-        // messages.
+        // Not by count: the first member may still be taking both queues, one by one, and then repeats messages.
         await("what each may consume", () -> {
             List<String> received = new ArrayList<>(bodies(ofOld));
             received.addAll(bodies(ofWider));

@@ -64,7 +64,6 @@ class NodeKillTest {
             balancer.start(broker);
             List<FailoverGroup> groups = FailoverGroup.ofBothKinds(clients);
             for (FailoverGroup group : groups) {
-                clients.awaitMembers(group.members.get(0), 2);
                 group.losePulls();
             }
             broker.kill(1);

@@ -103,7 +103,6 @@ class OrderTest {
                 "one queue each",
                 () -> topic.takenBy(first).size() == 1 && topic.takenBy(second).size() == 1);
         first.shutdown();
-        clients.awaitMembers(second, 1);
         await("both queues", () -> topic.takenBy(second).size() == 2);
         sent.addAll(topic.sendToAll("step"));
         await("four messages", () -> received.size() >= 4);

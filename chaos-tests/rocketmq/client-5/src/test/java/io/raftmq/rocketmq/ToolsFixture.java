@@ -77,7 +77,6 @@ final class ToolsFixture implements AutoCloseable {
 
     /** Commits now; a consumer's first periodic commit comes only after 10 s. */
     void awaitCommitted(DefaultMQPushConsumer consumer, long messages) throws Exception {
-        clients.awaitMembers(consumer, 1);
         await("commits", () -> {
             commit(consumer);
             return committed(group) == messages;

@@ -38,7 +38,6 @@ class BrokerAssignmentTest {
         second.suspend();
         List<MessageExt> ofFirst = collect(first);
         List<MessageExt> ofSecond = collect(second);
-        clients.awaitMembers(first, 2);
         first.resume();
         second.resume();
         await(

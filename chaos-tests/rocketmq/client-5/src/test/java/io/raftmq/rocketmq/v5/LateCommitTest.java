@@ -72,7 +72,6 @@ class LateCommitTest {
             DefaultMQPushConsumer consumer = clients.pushConsumer(group, topic.name(), "*");
             List<MessageExt> received = collect(consumer);
             await("three messages", () -> received.size() == 3);
-            clients.awaitMembers(consumer, 1);
             consumer.getOffsetStore().updateConsumeOffsetToBroker(topic.first(), 3, false);
             consumer.shutdown();
             await("no members", () -> stranger.findConsumerIdList(topic.name(), group) == null);
