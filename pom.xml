@@ -377,7 +377,8 @@
           <configuration>
             <argLine>@{jacoco.args} ${test.jvm.jit} ${test.jvm.flags} ${test.jvm.platform} ${test.agent} -Dtest.fork=${surefire.forkNumber}</argLine>
             <environmentVariables>
-              <TEST_RAFTMQ_FIXED_DISK>true</TEST_RAFTMQ_FIXED_DISK>
+              <RAFTMQ_DISK_TRIM_PERCENT>99</RAFTMQ_DISK_TRIM_PERCENT>
+              <RAFTMQ_DISK_REFUSE_PERCENT>100</RAFTMQ_DISK_REFUSE_PERCENT>
             </environmentVariables>
             <forkCount>${test.forks}</forkCount>
             <groups>${test.tags}</groups>
@@ -403,7 +404,8 @@
             <summaryFile>${project.build.directory}/failsafe-reports/${test.job}/failsafe-summary.xml</summaryFile>
             <tempDir>surefire${test.job}</tempDir>
             <environmentVariables>
-              <TEST_RAFTMQ_FIXED_DISK>true</TEST_RAFTMQ_FIXED_DISK>
+              <RAFTMQ_DISK_TRIM_PERCENT>99</RAFTMQ_DISK_TRIM_PERCENT>
+              <RAFTMQ_DISK_REFUSE_PERCENT>100</RAFTMQ_DISK_REFUSE_PERCENT>
             </environmentVariables>
             <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
             <properties>

@@ -175,6 +175,11 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <excludes>
+                <exclude>io/raftmq/client/objectstore/**</exclude>
+              </excludes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

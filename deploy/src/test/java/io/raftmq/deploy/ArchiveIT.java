@@ -199,7 +199,7 @@ class ArchiveIT {
     private static ProcessBuilder command(String... words) {
         ProcessBuilder builder =
                 new ProcessBuilder(words).directory(work.toFile()).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("RAFTMQ_"));
+        builder.environment().keySet().removeIf(name -> name.startsWith("RAFTMQ_") && !name.startsWith("RAFTMQ_DISK_"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("RAFTMQ_CLASS_CACHE", "off");
         return builder;

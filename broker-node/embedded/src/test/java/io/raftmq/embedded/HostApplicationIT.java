@@ -82,10 +82,11 @@ class HostApplicationIT {
         } finally {
             host.destroyForcibly();
         }
-        // A busy machine causes these warnings, whatever the class path is.
+        // A busy or full machine causes these warnings, whatever the class path is.
         String printed = Files.readString(output)
                 .replaceAll(
-                        "(?m)^.*(the metadata loop stalled for|this process was paused for|the disk hangs:).*$", "");
+                        "(?m)^.*(the metadata loop stalled for|this process was paused for|the disk hangs:|running short of space).*$",
+                        "");
         assertThat(printed)
                 .contains(
                         "host netty=4.1.",

@@ -22,11 +22,12 @@ public final class BrokerProcess {
 
     /** Starts the command for a node; its output is appended to the node's log. */
     public static BrokerProcess start(NodeLayout node, List<String> command) {
-        return start(node, command, Map.of());
+        return start(node, command, Map.of(), false);
     }
 
     /** The same, with more in its environment. */
-    static BrokerProcess start(NodeLayout node, List<String> command, Map<String, String> environment) {
+    static BrokerProcess start(
+            NodeLayout node, List<String> command, Map<String, String> environment, boolean ownDisk) {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(node.log().toFile()));
@@ -34,6 +35,10 @@ public final class BrokerProcess {
         // overwritten.
         builder.environment().put("ROCKSDB_SHAREDLIB_DIR", node.home().toString());
         builder.environment().putAll(environment);
+        if (ownDisk) {
+            // The build sets thresholds for the host's disk, which would override the node's file.
+            builder.environment().keySet().removeIf(name -> name.startsWith("RAFTMQ_DISK_"));
+        }
         try {
             Process process = builder.start();
             process.getOutputStream().close();

@@ -158,7 +158,10 @@ public final class ProcessCluster implements Cluster {
             if (clock != null && running != null) {
                 FakeClock.forget(running.pid());
             }
-            processes.put(node, BrokerProcess.start(where, BrokerCommand.server(where.config()), environment));
+            processes.put(
+                    node,
+                    BrokerProcess.start(
+                            where, BrokerCommand.server(where.config()), environment, disks.containsKey(node)));
         }
     }
 

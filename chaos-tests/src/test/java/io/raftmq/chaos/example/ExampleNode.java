@@ -34,6 +34,10 @@ public final class ExampleNode implements AutoCloseable {
                         "0",
                         "shutdown.transfer",
                         "1s",
+                        "disk.trim.percent",
+                        "99",
+                        "disk.refuse.percent",
+                        "100",
                         "log.segment.bytes",
                         "16MiB"),
                 Map.of());

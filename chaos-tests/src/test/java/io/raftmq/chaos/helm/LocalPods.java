@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.chaos.deploy.ClassPathJar;
-import io.raftmq.client.objectstore.FileSystemSize;
 import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -119,7 +118,8 @@ final class LocalPods implements AutoCloseable {
         environment.put("RAFTMQ_COMMAND", DEPLOY.resolve("raftmq").toString());
         environment.put("RAFTMQ_LIB", lib.toString());
         environment.put("RAFTMQ_NO_BUILD", "1");
-        environment.put(FileSystemSize.TEST_VARIABLE, "true");
+        environment.put("RAFTMQ_DISK_TRIM_PERCENT", "99");
+        environment.put("RAFTMQ_DISK_REFUSE_PERCENT", "100");
         environment.put("RAFTMQ_CLASS_CACHE", "off"); // each run has a new class path, and would build it again
         environment.put(
                 "JAVA_TOOL_OPTIONS",
