@@ -17,7 +17,6 @@ import io.raftmq.client.wire.proto.ForwardRequest;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.store.EventLoops;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,26 +24,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node that wakes from a pause. The test holds its event loops, so that requests wait in the sockets. */
 @Tag("cluster")
 class AbandonedSendsTest {
-    private static TestCluster cluster;
-
-    @BeforeAll
-    static void start(@TempDir Path dir) throws Exception {
-        cluster = new TestCluster(dir, 1, LeavingNodeTest.GATEWAYS);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(1, LeavingNodeTest.GATEWAYS);
 
     @Test
     void aClassicSendIsStoredIfItIsOneWayOrItsClientStillWaits() throws Exception {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.Message;
@@ -36,8 +37,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,30 +52,50 @@ class AccessTest {
             new User.Grants(List.of("invoices"), List.of("orders*"), List.of("billing*"));
 
     @TempDir
+    static Path sharedDir;
+
+    private static Path keyFile;
+    private static TestCluster shared;
+
+    @TempDir
     Path dir;
 
-    @SuppressWarnings("NullAway.Init") // each test starts its own
-    private TestCluster cluster;
+    /** Tests that need other settings replace it. */
+    private TestCluster cluster = shared;
 
-    private Path keyFile = Path.of("");
-
-    @BeforeEach
-    void makeKey() throws IOException {
+    @BeforeAll
+    static void start() throws Exception {
         keyFile = key("key", "a secret of this cluster's nodes".replace(' ', '-'));
+        shared = new TestCluster(sharedDir, 3, access("require"));
     }
 
     @AfterEach
-    void stop() {
-        cluster.close();
+    void cleanUp() throws Exception {
+        if (cluster != shared) {
+            cluster.close();
+            return;
+        }
+        try (RaftMqClient root = holderOfTheKey()) {
+            Admin admin = root.admin();
+            admin.listUsers().forEach(user -> admin.deleteUser(user.name()));
+            admin.listTopics().forEach(admin::deleteTopic);
+            admin.listGroups().forEach(admin::deleteGroup);
+        }
+        Nodes.awaitMetadataSpread(cluster.running());
     }
 
-    private Path key(String name, String content) throws IOException {
-        Path file = dir.resolve(name);
+    @AfterAll
+    static void stop() {
+        shared.close();
+    }
+
+    private static Path key(String name, String content) throws IOException {
+        Path file = sharedDir.resolve(name);
         Files.writeString(file, content + "\n");
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
-    private Map<String, String> access(String mode) {
+    private static Map<String, String> access(String mode) {
         return Map.of("access", mode, "access.key-file", keyFile.toString());
     }
 
@@ -114,7 +136,6 @@ class AccessTest {
 
     @Test
     void aUserDoesWhatWasGrantedAndNothingElse() throws Exception {
-        cluster = new TestCluster(dir, 3, access("require"));
         try (RaftMqClient root = holderOfTheKey();
                 Producer all = root.producer()) {
             prepare(root);
@@ -167,7 +188,6 @@ class AccessTest {
 
     @Test
     void whatChangesAboutAUserHoldsForHisOpenConnections() throws Exception {
-        cluster = new TestCluster(dir, 3, access("require"));
         try (RaftMqClient root = holderOfTheKey()) {
             prepare(root);
             try (RaftMqClient client = as("billing", PASSWORD, 1, 2, 3);
@@ -197,7 +217,6 @@ class AccessTest {
 
     @Test
     void whoSetsTheSamePasswordAgainDisturbsNobody() throws Exception {
-        cluster = new TestCluster(dir, 3, access("require"));
         try (RaftMqClient root = holderOfTheKey()) {
             prepare(root);
             try (RaftMqClient client = as("billing", PASSWORD, 1, 2, 3);
@@ -229,13 +248,13 @@ class AccessTest {
 
     @Test
     void eachNodeAsksWhoSomebodyIsAndPassesHisRequestsOn() throws Exception {
-        cluster = new TestCluster(dir, 3, access("require"));
         try (RaftMqClient root = holderOfTheKey()) {
             prepare(root);
             root.admin().createUser(new User("admin", true, User.Grants.NONE), PASSWORD);
         }
         cluster.stop(2);
         cluster.start(2);
+        double failedBefore = cluster.metric("raftmq_access_logins_failed_total");
         for (int node = 1; node <= 3; node++) {
             int id = node;
             try (RaftMqClient admin = as("admin", PASSWORD, id)) {
@@ -261,12 +280,11 @@ class AccessTest {
                         () -> unknown.admin().listTopics());
             }
         }
-        assertThat(cluster.metric("raftmq_access_logins_failed_total")).isGreaterThanOrEqualTo(6);
+        assertThat(cluster.metric("raftmq_access_logins_failed_total")).isGreaterThanOrEqualTo(failedBefore + 6);
     }
 
     @Test
     void aNodeWithAnotherKeyStaysOutAndSaysWhy() throws Exception {
-        cluster = new TestCluster(dir, 1, access("require"));
         int http = Nodes.freePort();
         Map<String, String> settings = new HashMap<>(access("require"));
         settings.put("access.key-file", key("other", "x".repeat(40)).toString());

@@ -18,7 +18,6 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.SendReceipt;
 import io.raftmq.client.StartFrom;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -26,38 +25,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The loss audit, and interceptors, on three nodes whose leader goes while messages are sent. */
 @Tag("cluster")
 class AuditTest {
-    @TempDir
-    Path dir;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
 
-    private TestCluster cluster;
-    private RaftMqClient client;
+    private final RaftMqClient client = cluster.client();
+    private final String topic = cluster.name("t");
 
-    @BeforeEach
-    void start() throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of());
-        client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort() + ",127.0.0.1:"
-                + cluster.node(2).clientPort() + ",127.0.0.1:" + cluster.node(3).clientPort());
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        cluster.close();
-    }
-
-    private static void sendAll(Producer producer, int count, boolean keyed) {
+    private void sendAll(Producer producer, int count, boolean keyed) {
         List<CompletableFuture<SendReceipt>> sends = IntStream.range(0, count)
                 .mapToObj(i -> {
-                    Message.Builder message = Message.builder("t").body("body " + i);
+                    Message.Builder message = Message.builder(topic).body("body " + i);
                     return producer.sendAsync((keyed ? message.dedupeKey("k" + i % 10) : message).build());
                 })
                 .toList();
@@ -66,8 +50,8 @@ class AuditTest {
 
     @Test
     void nothingIsMissingAfterTheLeaderWentAndRepeatsByKeyAreNotTakenForLost() throws Exception {
-        long uid = cluster.createTopic("t", 1);
-        Audit audit = client.admin().audit("t");
+        long uid = cluster.createTopic(topic, 1);
+        Audit audit = client.admin().audit(topic);
         assertThat(audit.catchUp()).isEmpty();
         try (Producer producer = client.producer();
                 Producer keyed = client.producer()) {
@@ -84,7 +68,7 @@ class AuditTest {
             sendAll(producer, 5, false);
             assertThat(audit.catchUp()).extracting(ProducerAudit::queued).contains(405L);
         }
-        assertThat(client.admin().audit("t").catchUp())
+        assertThat(client.admin().audit(topic).catchUp())
                 .as("after the fact")
                 .hasSize(2)
                 .allMatch(ProducerAudit::isClean);
@@ -93,7 +77,7 @@ class AuditTest {
     @Test
     void interceptorsSeeEachMessageOnBothSides() throws Exception {
         // A message is delivered twice if the lead moves before its lease is committed.
-        cluster.awaitPreferredLeader(cluster.createTopic("t", 1));
+        cluster.awaitPreferredLeader(cluster.createTopic(topic, 1));
         Queue<String> sent = new ConcurrentLinkedQueue<>();
         Queue<String> consumed = new ConcurrentLinkedQueue<>();
         ProducerInterceptor marking = new ProducerInterceptor() {
@@ -129,14 +113,14 @@ class AuditTest {
                 .intercept(faulty)
                 .build();
         PushConsumerOptions consuming = PushConsumerOptions.builder("g")
-                .subscribe("t")
+                .subscribe(topic)
                 .startFrom(StartFrom.earliest())
                 .intercept(watching)
                 .build();
         try (Producer producer = client.producer(options);
                 PushConsumer consumer = client.pushConsumer(consuming, message -> ConsumeResult.SUCCESS)) {
-            producer.send(Message.of("t", "hello".getBytes(StandardCharsets.UTF_8)));
-            CompletableFuture<SendReceipt> refused = producer.sendAsync(Message.of("t", new byte[2_000]));
+            producer.send(Message.of(topic, "hello".getBytes(StandardCharsets.UTF_8)));
+            CompletableFuture<SendReceipt> refused = producer.sendAsync(Message.of(topic, new byte[2_000]));
             assertThat(refused).isCompletedExceptionally();
             Nodes.await("both told", () -> sent.size() == 2);
             assertThat(sent).containsExactlyInAnyOrder("1 stored", "1 MESSAGE_TOO_LARGE");

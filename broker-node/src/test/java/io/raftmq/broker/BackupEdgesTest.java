@@ -22,42 +22,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Consumers, stores and disks that change while a backup or restore runs. */
 @Tag("cluster")
 class BackupEdgesTest {
     private static final String MEBIBYTE = "x".repeat(1 << 20);
-    private static TestCluster cluster;
+    // Retention would trim the entries before the first message, and so change the names of the chunks.
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(
+            1,
+            Map.of(
+                    "rocketmq.namesrv.port",
+                    "0",
+                    "rocketmq.broker.port",
+                    "0",
+                    "rocketmq.drain-time",
+                    "0s",
+                    "retention.check",
+                    "1h"));
+
     private BackupTool tool;
-
-    @BeforeAll
-    static void start(@TempDir Path dir) throws Exception {
-        // Retention would trim the entries before the first message, and so change the names of the chunks.
-        cluster = new TestCluster(
-                dir,
-                1,
-                Map.of(
-                        "rocketmq.namesrv.port",
-                        "0",
-                        "rocketmq.broker.port",
-                        "0",
-                        "rocketmq.drain-time",
-                        "0s",
-                        "retention.check",
-                        "1h"));
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
 
     @BeforeEach
     void connect(@TempDir Path store) throws Exception {

@@ -18,7 +18,6 @@ import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.StartFrom;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Claims on three nodes, while the partition that holds them changes its leader. */
 @Tag("cluster")
@@ -39,31 +36,19 @@ class ClaimsTest {
     private static final Duration LEASE = Duration.ofSeconds(60);
     private static final int KEYS = 30;
 
-    @TempDir
-    Path dir;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
 
-    private TestCluster cluster;
-    private RaftMqClient client;
-
-    @BeforeEach
-    void start() throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of());
-        client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort() + ",127.0.0.1:"
-                + cluster.node(2).clientPort() + ",127.0.0.1:" + cluster.node(3).clientPort());
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        cluster.close();
-    }
+    private final RaftMqClient client = cluster.client();
+    private final String topic = cluster.name("orders");
+    private final String group = cluster.name("billing");
 
     @Test
     void whatIsClaimedAndWhatIsDoneSurvivesTheLeader() throws Exception {
-        long uid = cluster.createTopic("orders", 1);
+        long uid = cluster.createTopic(topic, 1);
         Claims claims = client.claims();
-        ClaimKey done = new ClaimKey("orders", "billing", "done");
-        ClaimKey held = new ClaimKey("orders", "billing", "held");
+        ClaimKey done = new ClaimKey(topic, group, "done");
+        ClaimKey held = new ClaimKey(topic, group, "held");
         ClaimResult first = claims.claim(done, LEASE, Duration.ZERO);
         claims.succeed(done, first.token(), Duration.ofHours(1));
         ClaimResult holder = claims.claim(held, LEASE, Duration.ZERO);
@@ -85,9 +70,9 @@ class ClaimsTest {
 
     @Test
     void aClaimantWaitsForTheOneBeforeIt() throws Exception {
-        cluster.createTopic("orders", 2);
+        cluster.createTopic(topic, 2);
         Claims claims = client.claims();
-        ClaimKey key = new ClaimKey("orders", "billing", "k");
+        ClaimKey key = new ClaimKey(topic, group, "k");
         ClaimResult first = claims.claim(key, LEASE, Duration.ZERO);
         CountDownLatch asked = new CountDownLatch(1);
         CompletableFuture<ClaimResult> second = CompletableFuture.supplyAsync(() -> {
@@ -101,31 +86,30 @@ class ClaimsTest {
 
     @Test
     void pipelinedClaimsProcessEachKeyOnceAcrossALeaderChange() throws Exception {
-        long uid = cluster.createTopic("orders", 2);
+        long uid = cluster.createTopic(topic, 2);
         int keys = 1_000;
         try (Producer producer = client.producer()) {
             for (int i = 0; i < 2 * keys; i++) {
-                producer.sendAsync(Message.builder("orders")
+                producer.sendAsync(Message.builder(topic)
                         .key("order-" + i % keys)
                         .body("copy")
                         .build());
             }
         }
         Map<String, Integer> processed = new ConcurrentHashMap<>();
-        // A key may be processed again once its claim expires, so the claims must outlast a slow failover.
         MessageListener listener = client.claims()
                 .idempotent(
-                        IdempotentOptions.byKey("billing")
-                                .withLease(Duration.ofSeconds(20))
+                        IdempotentOptions.byKey(group)
+                                .withLease(Duration.ofSeconds(5))
                                 .withMaxPendingSuccesses(4_096),
                         message -> {
                             processed.merge(message.keys().get(0), 1, Integer::sum);
                             return ConsumeResult.SUCCESS;
                         });
-        PushConsumerOptions options = PushConsumerOptions.builder("billing")
-                .subscribe("orders")
+        PushConsumerOptions options = PushConsumerOptions.builder(group)
+                .subscribe(topic)
                 .startFrom(StartFrom.earliest())
-                .lease(Duration.ofSeconds(30))
+                .lease(Duration.ofSeconds(15))
                 .retryDelays(List.of(Duration.ofMillis(200)))
                 .build();
         try (PushConsumer one = client.pushConsumer(options, listener);
@@ -141,18 +125,18 @@ class ClaimsTest {
 
     @Test
     void eachKeyIsProcessedOnceThoughSentOftenAndTheLeaderGoes() throws Exception {
-        long uid = cluster.createTopic("orders", 1);
+        long uid = cluster.createTopic(topic, 1);
         Map<String, AtomicInteger> processed = new ConcurrentHashMap<>();
         AtomicInteger skippedOrDone = new AtomicInteger();
         MessageListener listener = client.claims()
-                .idempotent(IdempotentOptions.byKey("billing").withWaiting(Duration.ofSeconds(5)), message -> {
+                .idempotent(IdempotentOptions.byKey(group).withWaiting(Duration.ofSeconds(5)), message -> {
                     processed
                             .computeIfAbsent(message.keys().get(0), key -> new AtomicInteger())
                             .incrementAndGet();
                     return ConsumeResult.SUCCESS;
                 });
-        PushConsumerOptions options = PushConsumerOptions.builder("billing")
-                .subscribe("orders")
+        PushConsumerOptions options = PushConsumerOptions.builder(group)
+                .subscribe(topic)
                 .startFrom(StartFrom.earliest())
                 .lease(Duration.ofSeconds(10)) // so that a lease whose answer dies with a leader soon runs out
                 .threads(8)
@@ -170,7 +154,7 @@ class ClaimsTest {
             two.start();
             for (int copy = 0; copy < 3; copy++) {
                 for (int key = 0; key < KEYS; key++) {
-                    producer.send(Message.builder("orders")
+                    producer.send(Message.builder(topic)
                             .key("order-" + key)
                             .body("copy " + copy)
                             .build());

@@ -44,19 +44,10 @@ class ClassicGroupsTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        // Tests count the notices of membership changes. Fast failover would add some whenever a node misses a poll.
         cluster = new TestCluster(
                 dir,
                 3,
-                Map.of(
-                        "rocketmq.namesrv.port",
-                        "0",
-                        "rocketmq.broker.port",
-                        "0",
-                        "rocketmq.group-start",
-                        "latest",
-                        "rocketmq.fast-failover",
-                        "false"));
+                Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "rocketmq.group-start", "latest"));
         uid = cluster.createTopic(TOPIC, 1);
         cluster.awaitPreferredLeader(uid);
         client = RaftMqClient.connect(
@@ -77,6 +68,11 @@ class ClassicGroupsTest {
 
     private static ClassicMember member(int node, String id, String group) throws IOException {
         return new ClassicMember(cluster.node(node), id, group, TOPIC).join();
+    }
+
+    /** Gets only the notices about its group. Push consumers also get those of fast failover when a node leaves or returns. */
+    private static ClassicMember pullConsumer(int node, String group, String topic) throws IOException {
+        return new ClassicMember(cluster.node(node), group, group, topic).join("CONSUME_ACTIVELY");
     }
 
     private static String metrics(int node) throws IOException {
@@ -242,7 +238,7 @@ class ClassicGroupsTest {
     @Test
     @Order(5)
     void membersAreToldWhenTheirTopicIsCreated() throws Exception {
-        try (ClassicMember member = new ClassicMember(cluster.node(1), "early", "early", "later").join()) {
+        try (ClassicMember member = pullConsumer(1, "early", "later")) {
             Nodes.await("the notice of its own join", () -> member.notices() == 1);
             cluster.createTopic("later", 1);
             Nodes.await("two more notices", () -> member.notices() >= 3);
@@ -253,7 +249,7 @@ class ClassicGroupsTest {
     @Order(6)
     void aMetadataFailoverCausesNoRebalance() throws Exception {
         int leader = cluster.metaLeader();
-        try (ClassicMember member = member(leader % 3 + 1, "steady", "steady")) {
+        try (ClassicMember member = pullConsumer(leader % 3 + 1, "steady", TOPIC)) {
             awaitMembers("steady", "steady");
             Nodes.await("the notice of its own join", () -> member.notices() == 1);
             cluster.stop(leader);

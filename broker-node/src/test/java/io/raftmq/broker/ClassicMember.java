@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.CommandCodec;
-import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -38,11 +37,15 @@ final class ClassicMember implements AutoCloseable {
     }
 
     ClassicMember join() throws IOException {
+return join("CONSUME_PASSIVELY");
+}
+
+ClassicMember join(String consumeType) throws IOException {
         ask(
                 34,
                 Map.of(),
-                "{'clientID':'%s','consumerDataSet':[{'groupName':'%s','subscriptionDataSet':[{'topic':'%s'}]}]}"
-                        .formatted(id, group, topic));
+                "{'clientID':'%s','consumerDataSet':[{'groupName':'%s','consumeType':'%s','subscriptionDataSet':[{'topic':'%s'}]}]}"
+                        .formatted(id, group, consumeType, topic));
         return this;
     }
 
@@ -72,14 +75,8 @@ final class ClassicMember implements AutoCloseable {
         send(15, Map.of("commitOffset", "" + offset), "", true);
     }
 
-    /** Repeats the request while the queue has no leader. */
-    long committed() throws Exception {
-        Command[] response = new Command[1];
-        Nodes.await("a leader returns the offset", () -> {
-            response[0] = ask(14, Map.of(), "");
-            return response[0].code() != ResponseCode.SERVICE_NOT_AVAILABLE;
-        });
-        return response[0].number("offset");
+    long committed() throws IOException {
+        return ask(14, Map.of(), "").number("offset");
     }
 
     void beginPull(long offset, int waitMs) throws IOException {

@@ -22,7 +22,6 @@ import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,37 +34,25 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Retries and dead letters, through three nodes of which the leading one ends in the middle of it. */
 @Tag("cluster")
 class DeadLettersTest {
     private static final int MESSAGES = 300;
 
-    @TempDir
-    @SuppressWarnings("NullAway.Init") // set by JUnit
-    static Path dir;
-
-    @SuppressWarnings("NullAway.Init")
-    private static TestCluster cluster;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of("retention.check", "200ms"));
 
     @SuppressWarnings("NullAway.Init")
     private static RaftMqClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of("retention.check", "200ms"));
-        client = RaftMqClient.connect(cluster.bootstrap());
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.close();
+    static void start() {
+        client = cluster.client();
     }
 
     private static void send(String topic, int count) {

@@ -40,8 +40,7 @@ class FetchTest {
 
     @BeforeAll
     static void start() throws Exception {
-        // Throttling would shorten the responses with messages that are more than a second old.
-        node = SingleNode.start(Nodes.config(1, dir, Map.of("catch-up.cpu.percent", "100")));
+        node = SingleNode.start(Nodes.config(1, dir, Map.of()));
     }
 
     @AfterAll

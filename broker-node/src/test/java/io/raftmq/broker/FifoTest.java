@@ -11,7 +11,6 @@ import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.SendReceipt;
 import io.raftmq.client.StartFrom;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +19,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Message groups, from producers to listeners, on three nodes, while the partition's leader goes away. */
 @Tag("cluster")
@@ -32,34 +29,17 @@ class FifoTest {
     private static final int LANES = 20;
     private static final int MESSAGES_EACH = 60;
 
-    @TempDir
-    @SuppressWarnings("NullAway.Init") // set by JUnit
-    Path dir;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
 
-    @SuppressWarnings("NullAway.Init")
-    private TestCluster cluster;
-
-    @SuppressWarnings("NullAway.Init")
-    private RaftMqClient client;
-
+    private final RaftMqClient client = cluster.client();
+    private final String topic = cluster.name("orders");
+    private final String billing = cluster.name("billing");
     private final LaneWatch watch = new LaneWatch();
-
-    @BeforeEach
-    void start() throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of());
-        client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort() + ",127.0.0.1:"
-                + cluster.node(2).clientPort() + ",127.0.0.1:" + cluster.node(3).clientPort());
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        cluster.close();
-    }
 
     private PushConsumer consumer(Set<String> failing, PushConsumerOptions.Builder options) {
         PushConsumer consumer = client.pushConsumer(
-                options.subscribe("orders")
+                options.subscribe(topic)
                         .startFrom(StartFrom.earliest())
                         .retryDelays(List.of(Duration.ofMillis(100)))
                         .lease(Duration.ofSeconds(10))
@@ -91,15 +71,15 @@ class FifoTest {
 
     @Test
     void keepsTheOrderOfEachGroupAndLosesNothingWhileLeadersGo() throws Exception {
-        long uid = cluster.createTopic("orders", 1);
+        long uid = cluster.createTopic(topic, 1);
         Set<String> failing = ConcurrentHashMap.newKeySet();
-        try (PushConsumer one = consumer(failing, PushConsumerOptions.builder("billing"));
-                PushConsumer other = consumer(failing, PushConsumerOptions.builder("billing"));
+        try (PushConsumer one = consumer(failing, PushConsumerOptions.builder(billing));
+                PushConsumer other = consumer(failing, PushConsumerOptions.builder(billing));
                 Producer producer = client.producer()) {
             List<CompletableFuture<SendReceipt>> sends = new ArrayList<>();
             for (int number = 0; number < MESSAGES_EACH; number++) {
                 for (int lane = 0; lane < LANES; lane++) {
-                    sends.add(producer.sendAsync(Message.builder("orders")
+                    sends.add(producer.sendAsync(Message.builder(topic)
                             .messageGroup("order-" + lane)
                             .body(LaneWatch.body(number))
                             .build()));
@@ -121,12 +101,12 @@ class FifoTest {
 
     @Test
     void aFailingMessageHoldsItsOwnGroupOnly() throws Exception {
-        cluster.createTopic("orders", 1);
+        cluster.createTopic(topic, 1);
         Set<String> done = ConcurrentHashMap.newKeySet();
         Set<Integer> failed = ConcurrentHashMap.newKeySet();
         try (PushConsumer consumer = client.pushConsumer(
-                        PushConsumerOptions.builder("billing")
-                                .subscribe("orders")
+                        PushConsumerOptions.builder(billing)
+                                .subscribe(topic)
                                 .startFrom(StartFrom.earliest())
                                 .retryDelays(List.of(Duration.ofHours(1)))
                                 .build(),
@@ -142,13 +122,13 @@ class FifoTest {
             consumer.start();
             for (int number = 0; number < 50; number++) {
                 for (String group : List.of("bad", "good")) {
-                    producer.sendAsync(Message.builder("orders")
+                    producer.sendAsync(Message.builder(topic)
                             .messageGroup(group)
                             .body(LaneWatch.body(number))
                             .build());
                 }
                 producer.sendAsync(
-                        Message.builder("orders").body(LaneWatch.body(number)).build());
+                        Message.builder(topic).body(LaneWatch.body(number)).build());
             }
             Nodes.await("all others consumed", () -> done.size() == 100);
             awaitFailed(1, consumer);
@@ -158,12 +138,12 @@ class FifoTest {
 
     @Test
     void anOrderlyGroupConsumesAPartitionOneByOne() throws Exception {
-        cluster.createTopic("orders", 1);
+        cluster.createTopic(topic, 1);
         Set<String> failing = ConcurrentHashMap.newKeySet();
         try (Producer producer = client.producer()) {
             for (int number = 0; number < 200; number++) {
                 producer.sendAsync(
-                        Message.builder("orders").body(LaneWatch.body(number)).build());
+                        Message.builder(topic).body(LaneWatch.body(number)).build());
             }
             producer.flush();
         }

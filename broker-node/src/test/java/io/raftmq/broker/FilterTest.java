@@ -20,7 +20,6 @@ import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,11 +29,10 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Filters on three nodes: only what passes leaves the broker, and no message that passes is missed when leaders go. */
 @Tag("cluster")
@@ -42,28 +40,15 @@ class FilterTest {
     private static final int MESSAGES = 3_000;
     private static final Duration WAIT = Duration.ofMillis(500);
 
-    @TempDir
-    @SuppressWarnings("NullAway.Init") // set by JUnit
-    static Path dir;
-
-    @SuppressWarnings("NullAway.Init")
-    private static TestCluster cluster;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
 
     @SuppressWarnings("NullAway.Init")
     private static RaftMqClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of());
-        client = RaftMqClient.connect(IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> "127.0.0.1:" + cluster.node(id).clientPort())
-                .collect(Collectors.joining(",")));
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.close();
+    static void start() {
+        client = cluster.client();
     }
 
     @Test

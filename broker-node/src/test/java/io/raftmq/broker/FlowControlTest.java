@@ -28,7 +28,6 @@ import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.store.GroupId;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -40,63 +39,58 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Quotas from the command to the bucket on three nodes, one of which goes. */
 @Tag("cluster")
 class FlowControlTest {
-    @TempDir
-    Path dir;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
 
-    private TestCluster cluster;
     private RaftMqClient client;
+    private final String topic = cluster.name("t");
 
     @BeforeEach
-    void start() throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of());
-        client = RaftMqClient.connect(ClientOptions.builder("127.0.0.1:"
-                        + cluster.node(1).clientPort() + ",127.0.0.1:"
-                        + cluster.node(2).clientPort() + ",127.0.0.1:"
-                        + cluster.node(3).clientPort())
-                .clientId("loader")
-                .build());
+    void connect() {
+        client = RaftMqClient.connect(
+                ClientOptions.builder(cluster.bootstrap()).clientId("loader").build());
     }
 
     @AfterEach
-    void stop() {
+    void deleteQuotas() {
+        client.admin().listQuotas().forEach(quota -> client.admin().deleteQuota(quota.kind(), quota.name()));
         client.close();
-        cluster.close();
     }
 
     @Test
     void aProducerIsSlowedToItsQuotaAlsoByTheNextLeader() throws Exception {
-        long uid = cluster.createTopic("t", 1);
+        long uid = cluster.createTopic(topic, 1);
         Admin admin = client.admin();
-        Quota quota = new Quota(Quota.Kind.TOPIC, "t", 20, 0, 0, 0);
+        Quota quota = new Quota(Quota.Kind.TOPIC, topic, 20, 0, 0, 0);
         setQuota(quota);
         assertThat(admin.listQuotas()).containsExactly(quota);
         cluster.stop(cluster.leaderOf(uid));
         long begin = System.nanoTime();
         try (Producer producer = client.producer()) {
             for (int i = 0; i < 50; i++) {
-                producer.send(Message.of("t", new byte[10]));
+                producer.send(Message.of(topic, new byte[10]));
             }
         }
         assertThat(Duration.ofNanos(System.nanoTime() - begin))
                 .as("50 messages at 20 a second, 20 of them at once")
                 .isGreaterThan(Duration.ofMillis(1_400));
-        admin.deleteQuota(Quota.Kind.TOPIC, "t");
+        admin.deleteQuota(Quota.Kind.TOPIC, topic);
         assertThat(admin.listQuotas()).isEmpty();
     }
 
     @Test
     void aQuotaIsOfTheWholeClusterHoweverManyNodesLead() throws Exception {
-        cluster.createTopic("t", 6);
-        setQuota(new Quota(Quota.Kind.TOPIC, "t", 30, 0, 0, 0));
+        cluster.createTopic(topic, 6);
+        setQuota(new Quota(Quota.Kind.TOPIC, topic, 30, 0, 0, 0));
         long begin = System.nanoTime();
         try (Producer producer = client.producer()) {
             for (int i = 0; i < 120; i++) {
-                producer.send(Message.builder("t")
+                producer.send(Message.builder(topic)
                         .partition(i % 6)
                         .body("message " + i)
                         .build());
@@ -109,10 +103,10 @@ class FlowControlTest {
 
     @Test
     void aSendThatAReplicaRefusesBecauseItDoesNotLeadUsesNoQuota() throws Exception {
-        long uid = cluster.createTopic("t", 1);
+        long uid = cluster.createTopic(topic, 1);
         cluster.awaitPreferredLeader(uid);
         BrokerNode follower = cluster.node(cluster.leaderOf(uid) % 3 + 1);
-        client.admin().setQuota(new Quota(Quota.Kind.TOPIC, "t", 0, 1, 0, 0));
+        client.admin().setQuota(new Quota(Quota.Kind.TOPIC, topic, 0, 1, 0, 0));
         Nodes.await(
                 "the follower has the quota and its replica",
                 () -> !follower.api().image().quotas().isEmpty()
@@ -130,14 +124,14 @@ class FlowControlTest {
 
     @Test
     void whoCannotWaitIsToldWhy() throws Exception {
-        cluster.awaitPreferredLeader(cluster.createTopic("t", 1));
+        cluster.awaitPreferredLeader(cluster.createTopic(topic, 1));
         setQuota(new Quota(Quota.Kind.CLIENT, "loader", 1, 0, 0, 0));
         ProducerOptions impatient =
                 ProducerOptions.builder().deliveryTimeout(Duration.ofSeconds(5)).build();
         try (Producer producer = client.producer(impatient)) {
             // The first that is counted takes more than a minute's worth, so no later one is let in within its
             // patience.
-            List<Message> many = Collections.nCopies(100, Message.of("t", new byte[10]));
+            List<Message> many = Collections.nCopies(100, Message.of(topic, new byte[10]));
             assertThatThrownBy(() -> {
                         for (int i = 0; i < 1_000; i++) {
                             producer.sendBatch(many);
@@ -153,15 +147,15 @@ class FlowControlTest {
 
     @Test
     void aGroupReceivesNoFasterThanItsQuota() throws Exception {
-        cluster.awaitPreferredLeader(cluster.createTopic("t", 1)); // each leader counts for itself
+        cluster.awaitPreferredLeader(cluster.createTopic(topic, 1)); // each leader counts for itself
         setQuota(new Quota(Quota.Kind.GROUP, "g", 0, 0, 10, 0));
         try (Producer producer = client.producer();
                 SimpleConsumer consumer = client.simpleConsumer(SimpleConsumerOptions.builder("g")
-                        .subscribe("t")
+                        .subscribe(topic)
                         .startFrom(StartFrom.earliest())
                         .build())) {
             for (int i = 0; i < 40; i++) {
-                producer.send(Message.of("t", new byte[10]));
+                producer.send(Message.of(topic, new byte[10]));
             }
             Set<MessageId> received = new HashSet<>();
             long begin = System.nanoTime();
@@ -177,22 +171,22 @@ class FlowControlTest {
 
     @Test
     void soDoesOneThatReadsByOffsetOrReadsDeadLetters() throws Exception {
-        cluster.awaitPreferredLeader(cluster.createTopic("t", 1));
+        cluster.awaitPreferredLeader(cluster.createTopic(topic, 1));
         setQuota(new Quota(Quota.Kind.GROUP, "stream", 0, 0, 10, 0));
         setQuota(new Quota(Quota.Kind.GROUP, "auditor", 0, 0, 10, 0));
         StreamConsumerOptions streaming = StreamConsumerOptions.builder("stream")
-                .subscribe("t")
+                .subscribe(topic)
                 .startFrom(StartFrom.earliest())
                 .build();
         PushConsumerOptions rejecting = PushConsumerOptions.builder("billing")
-                .subscribe("t")
+                .subscribe(topic)
                 .startFrom(StartFrom.earliest())
                 .build();
         try (Producer producer = client.producer();
                 StreamConsumer stream = client.streamConsumer(streaming);
                 PushConsumer billing = client.pushConsumer(rejecting, message -> ConsumeResult.DEAD_LETTER)) {
             for (int i = 0; i < 40; i++) {
-                producer.send(Message.of("t", new byte[10]));
+                producer.send(Message.of(topic, new byte[10]));
             }
             billing.start();
             Nodes.await(
@@ -204,7 +198,7 @@ class FlowControlTest {
                             == 40);
             long begin = System.nanoTime();
             receive(40, () -> stream.poll(Duration.ofSeconds(5)));
-            producer.send(Message.of("t", new byte[10]));
+            producer.send(Message.of(topic, new byte[10]));
             receive(1, () -> stream.poll(Duration.ofSeconds(5)));
             assertThat(Duration.ofNanos(System.nanoTime() - begin))
                     .as("40 messages at 10 a second before the last one")

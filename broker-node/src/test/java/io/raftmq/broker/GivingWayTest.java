@@ -55,16 +55,18 @@ class GivingWayTest {
 
     /** A node that took its machine for idle would raise the pace with each answer, and never come back to the slowest. */
     @Test
+    @Tag("realtime")
     void thePaceStaysTheSlowestOnABusyMachine(@TempDir Path dir) throws Exception {
         ExecutorService others = keepATenthOfTheProcessorsBusy();
         try (SingleNode node = SingleNode.start(Nodes.config(1, dir, ALWAYS_TOO_BUSY))) {
             long old = node.createTopic("old");
             long busy = node.createTopic("busy");
-            node.produce(old, new byte[512 << 10]);
+            Nodes.await(
+                    "an old message", () -> !node.send(old, new byte[512 << 10]).failed());
             double secondsAtTheSlowest = 0.0625;
             Nodes.await("an answer was held back for as long as can be, after a second of pauses", () -> {
                 double before = heldBack(node);
-                node.produce(busy, new byte[1]);
+                node.send(busy, new byte[1]);
                 fetch(node, old, 0);
                 return before > 1 && heldBack(node) - before >= secondsAtTheSlowest;
             });
@@ -74,18 +76,20 @@ class GivingWayTest {
     }
 
     @Test
+    @Tag("realtime")
     void readersShareTheSlowestPace(@TempDir Path dir) throws Exception {
         ExecutorService others = keepATenthOfTheProcessorsBusy();
         try (SingleNode node = SingleNode.start(Nodes.config(1, dir, ALWAYS_TOO_BUSY))) {
             long old = node.createTopic("old");
             long busy = node.createTopic("busy");
-            node.produce(old, new byte[512 << 10]);
+            Nodes.await(
+                    "an old message", () -> !node.send(old, new byte[512 << 10]).failed());
             int readers = 3;
             double secondsForOneAloneAtMost = 0.063;
             byte[] request = SingleNode.fetching(old, 0, 1 << 20).toByteArray();
             Nodes.await("readers were held back for longer together than each can be alone", () -> {
                 double before = heldBack(node);
-                node.produce(busy, new byte[1]);
+                node.send(busy, new byte[1]);
                 for (int reader = 0; reader < readers; reader++) {
                     node.probe.send(WireProbe.frame(ApiKey.FETCH.id(), 0, reader, request, new byte[0]));
                 }

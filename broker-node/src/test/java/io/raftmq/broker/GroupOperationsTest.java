@@ -15,18 +15,16 @@ import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -34,24 +32,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("cluster")
 @Timeout(120)
 class GroupOperationsTest {
-    @TempDir
-    static Path dir;
 
-    private static TestCluster cluster;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(1, Map.of("retention.check", "1s"));
+
     private static RaftMqClient client;
     private static Producer producer;
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new TestCluster(dir, 1, Map.of("retention.check", "1s"));
-        client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort());
+    static void start() {
+        client = cluster.client();
         producer = client.producer();
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.close();
     }
 
     private static long topic(String name) {

@@ -126,5 +126,6 @@ final class GuardedGateway implements AutoCloseable {
         root.close();
         node.close();
         node = null;
+        Nodes.assertNoFatalErrors();
     }
 }

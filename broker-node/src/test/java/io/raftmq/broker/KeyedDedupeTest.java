@@ -17,7 +17,6 @@ import io.raftmq.client.Transaction;
 import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,44 +24,29 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Messages sent again under their dedupe keys, by another producer and to another leader, on three nodes. */
 @Tag("cluster")
 class KeyedDedupeTest {
     private static final int KEYS = 60;
 
-    @TempDir
-    Path dir;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
 
-    private TestCluster cluster;
-    private RaftMqClient client;
+    private final RaftMqClient client = cluster.client();
+    private final String topic = cluster.name("orders");
 
-    @BeforeEach
-    void start() throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of());
-        client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort() + ",127.0.0.1:"
-                + cluster.node(2).clientPort() + ",127.0.0.1:" + cluster.node(3).clientPort());
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        cluster.close();
-    }
-
-    private static Message message(int key) {
-        return Message.builder("orders")
+    private Message message(int key) {
+        return Message.builder(topic)
                 .dedupeKey("order-" + key)
                 .body("body of " + key)
                 .build();
     }
 
-    private static List<SendReceipt> sendAll(Producer producer, int from, int to) {
+    private List<SendReceipt> sendAll(Producer producer, int from, int to) {
         List<CompletableFuture<SendReceipt>> sends = IntStream.range(from, to)
                 .mapToObj(key -> producer.sendAsync(message(key)))
                 .toList();
@@ -71,7 +55,7 @@ class KeyedDedupeTest {
 
     @Test
     void whatAnotherProducerSentBeforeTheLeaderWentIsNotStoredAgain() throws Exception {
-        long uid = cluster.createTopic("orders", 1);
+        long uid = cluster.createTopic(topic, 1);
         List<MessageId> first = new ArrayList<>();
         try (Producer producer = client.producer()) {
             sendAll(producer, 0, KEYS / 2).forEach(receipt -> first.add(receipt.messageId()));
@@ -94,11 +78,11 @@ class KeyedDedupeTest {
 
     @Test
     void aKeyOfATimedMessageOrATransactionOutlivesItsLeaderAndIsFreeWhenThatIsUndone() throws Exception {
-        long uid = cluster.createTopic("orders", 1);
+        long uid = cluster.createTopic(topic, 1);
         cluster.awaitPreferredLeader(uid); // so that no balance makes a send one of unknown outcome, which is repeated
         Message timed = message(1).toBuilder().delay(Duration.ofHours(1)).build();
         TransactionProducerOptions group =
-                TransactionProducerOptions.builder("shops").topic("orders").build();
+                TransactionProducerOptions.builder("shops").topic(topic).build();
         try (Producer producer = client.producer();
                 TransactionProducer transactions =
                         client.transactionProducer(group, question -> TransactionDecision.UNKNOWN)) {
@@ -124,7 +108,7 @@ class KeyedDedupeTest {
     private List<String> stored() {
         List<String> bodies = new ArrayList<>();
         try (PullConsumer consumer = client.pullConsumer(PullConsumerOptions.defaults())) {
-            TopicPartition partition = new TopicPartition("orders", 0);
+            TopicPartition partition = new TopicPartition(topic, 0);
             consumer.assign(List.of(partition));
             consumer.seekToBeginning(partition);
             while (bodies.size() <= KEYS) {

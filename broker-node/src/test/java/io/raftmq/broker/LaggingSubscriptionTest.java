@@ -24,7 +24,6 @@ import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,31 +32,26 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A partition's leader may learn of a new member's filter later than that member's first request arrives. */
 @Tag("cluster")
 class LaggingSubscriptionTest {
-    private static TestCluster cluster;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(1, Map.of());
+
     private static long uid;
 
     @BeforeAll
-    static void start(@TempDir Path dir) throws Exception {
-        cluster = new TestCluster(dir, 1, Map.of());
+    static void start() throws Exception {
         uid = cluster.createTopic("orders", 1);
         cluster.produce(uid, 0);
         Nodes.await(
                 "the feature level",
                 () -> cluster.node(1).api().image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS);
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
     }
 
     @Test

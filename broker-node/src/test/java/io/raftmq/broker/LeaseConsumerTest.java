@@ -145,10 +145,6 @@ class LeaseConsumerTest {
                         .next();
                 first.ask("QueryRoute", requests.route().build());
             }
-            // A slow node responds before it has subscribed.
-            Nodes.await(
-                    "the position",
-                    () -> client.admin().groupProgress(group, topic).stream().anyMatch(each -> each.offset() == 0));
             send("'body': 'unwanted', 'tag': 'c', 'messageGroup': 'one'");
             send("'body': 'b', 'tag': 'b', 'messageGroup': 'one'");
             send("'body': 'a', 'tag': 'a'");

@@ -20,7 +20,6 @@ import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicSettings;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +27,12 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Members of one group with different filters, on a real node. A message's body is its tag and a number. */
 @Tag("cluster")
@@ -43,26 +41,18 @@ class MemberFiltersTest {
     private static final Duration LEASE = Duration.ofMinutes(5);
     private static final Duration WAIT = Duration.ofMillis(100);
 
-    @TempDir
-    static Path dir;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(1, Map.of("grpc.port", "0"));
 
-    private static TestCluster cluster;
     private static RaftMqClient client;
     private static Producer producer;
 
     private String name;
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new TestCluster(dir, 1, Map.of("grpc.port", "0"));
-        client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort());
+    static void start() {
+        client = cluster.client();
         producer = client.producer(ProducerOptions.builder().build());
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.close();
     }
 
     @BeforeEach

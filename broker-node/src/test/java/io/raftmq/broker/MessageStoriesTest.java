@@ -25,7 +25,6 @@ import io.raftmq.client.StartFrom;
 import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,37 +34,25 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Stories of messages, and redeliveries, on three nodes of which the leading one ends in the middle of it. */
 @Tag("cluster")
 class MessageStoriesTest {
     private static final int MESSAGES = 60;
 
-    @TempDir
-    @SuppressWarnings("NullAway.Init") // set by JUnit
-    static Path dir;
-
-    @SuppressWarnings("NullAway.Init")
-    private static TestCluster cluster;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
 
     @SuppressWarnings("NullAway.Init")
     private static RaftMqClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of());
-        client = RaftMqClient.connect(cluster.bootstrap());
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.close();
+    static void start() {
+        client = cluster.client();
     }
 
     /** Creates a topic; returns once no balance moves its lead any more, with leases that are not committed yet. */
@@ -170,19 +157,10 @@ class MessageStoriesTest {
         assertThatThrownBy(() -> client.admin().redeliver("nobody", ids.get(3)))
                 .isInstanceOfSatisfying(
                         RaftMqException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.UNKNOWN_GROUP));
-        restart();
     }
 
     private static int calls(String body, Map<String, AtomicInteger> calls) {
         return calls.getOrDefault(body, new AtomicInteger()).get();
-    }
-
-    private static void restart() throws Exception {
-        for (int id = 1; id <= 3; id++) {
-            if (!cluster.isRunning(id)) {
-                cluster.start(id);
-            }
-        }
     }
 
     @Test

@@ -17,7 +17,6 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.StreamConsumerOptions;
 import io.raftmq.client.TopicPartition;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -31,64 +30,69 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Groups whose subscriptions or offsets an operator changes while they consume. */
 @Tag("cluster")
 class MovingOffsetsTest {
-    @TempDir
-    Path dir;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
+
+    private final String topic = cluster.name("t");
+    private final String group = cluster.name("g");
 
     private LiveGroups live;
     private Admin admin;
 
     @BeforeEach
     void start() throws Exception {
-        live = new LiveGroups(dir);
+        live = new LiveGroups(cluster, topic);
         admin = live.client.admin();
     }
 
     @AfterEach
     void stop() throws Exception {
         live.close();
+        cluster.client().admin().deleteTopic(topic);
     }
 
-    private static StreamConsumerOptions.Builder stream(String group) {
+    private StreamConsumerOptions.Builder stream(String group) {
         return StreamConsumerOptions.builder(group)
-                .subscribe("t")
+                .subscribe(topic)
                 .startFrom(StartFrom.earliest())
                 .autoCommit(Duration.ofMillis(50));
     }
 
-    private static PushConsumerOptions.Builder push(String group) {
+    private PushConsumerOptions.Builder push(String group) {
         return PushConsumerOptions.builder(group)
-                .subscribe("t")
+                .subscribe(topic)
                 .startFrom(StartFrom.earliest())
                 .lease(Duration.ofSeconds(10)) // so that a lease whose answer dies with a leader soon runs out
                 .threads(4);
     }
 
-    /** Returns once group {@code g} has nothing left, neither ahead of it nor outstanding. */
+    /** Returns once the group has nothing left, neither ahead of it nor outstanding. */
     private void awaitNoLag() throws Exception {
         Nodes.await(
-                "all is done", () -> admin.groupProgress("g", "t").stream().allMatch(progress -> progress.lag() == 0));
+                "all is done",
+                () -> admin.groupProgress(group, topic).stream().allMatch(progress -> progress.lag() == 0));
     }
 
     @Test
     void aStreamGroupIsResetWhileItReadsAndWhileALeaderGoes() throws Exception {
-        StreamFleet.Sailor sailor = live.fleet.launch(stream("g").build());
+        StreamFleet.Sailor sailor = live.fleet.launch(stream(group).build());
         live.send(120);
         Nodes.await("all seen", () -> sailor.bodies.size() == 120);
         sailor.bodies.clear();
-        live.cluster.stop(live.cluster.leaderOf(live.uid));
-        Map<TopicPartition, Long> moved = admin.resetOffset("g", "t", StartFrom.earliest());
+        cluster.stop(cluster.leaderOf(live.uid));
+        Map<TopicPartition, Long> moved = admin.resetOffset(group, topic, StartFrom.earliest());
         assertThat(moved)
                 .hasSize(PARTITIONS)
                 .allSatisfy((partition, offset) -> assertThat(offset).isZero());
         Nodes.await("all seen again, without a restart", () -> sailor.bodies.size() == 120);
         awaitNoLag();
         sailor.bodies.clear();
-        admin.resetOffset("g", new TopicPartition("t", 2), 15);
+        admin.resetOffset(group, new TopicPartition(topic, 2), 15);
         Nodes.await(
                 "the last five of one partition",
                 () -> sailor.bodies.equals(Set.of("m92", "m98", "m104", "m110", "m116")));
@@ -100,7 +104,7 @@ class MovingOffsetsTest {
     void aSharedGroupIsResetAndItsBacklogSkippedWhileItConsumes() throws Exception {
         Set<String> seen = ConcurrentHashMap.newKeySet();
         live.send(60);
-        try (PushConsumer consumer = live.client.pushConsumer(push("g").build(), message -> {
+        try (PushConsumer consumer = live.client.pushConsumer(push(group).build(), message -> {
             seen.add(message.bodyAsString());
             return ConsumeResult.SUCCESS;
         })) {
@@ -108,24 +112,24 @@ class MovingOffsetsTest {
             Nodes.await("all consumed", () -> seen.size() == 60);
             awaitNoLag();
             seen.clear();
-            admin.resetOffset("g", "t", StartFrom.earliest());
+            admin.resetOffset(group, topic, StartFrom.earliest());
             Nodes.await("all consumed again", () -> seen.size() == 60);
         }
         live.send(60);
-        assertThat(admin.skipBacklog("g", "t").values()).allMatch(offset -> offset == 20);
-        assertThat(admin.groupProgress("g", "t")).allMatch(progress -> progress.lag() == 0);
+        assertThat(admin.skipBacklog(group, topic).values()).allMatch(offset -> offset == 20);
+        assertThat(admin.groupProgress(group, topic)).allMatch(progress -> progress.lag() == 0);
     }
 
     @Test
     void aGroupIsNotResetBeforeItsFirstConsumerWhichWouldNotHeedIt() {
         live.send(60);
-        admin.alterGroup("g", GroupSettings.unchanged().withMaxAttempts(5));
-        TopicPartition first = new TopicPartition("t", 0);
+        admin.alterGroup(group, GroupSettings.unchanged().withMaxAttempts(5));
+        TopicPartition first = new TopicPartition(topic, 0);
         for (ThrowingCallable reset : List.<ThrowingCallable>of(
-                () -> admin.resetOffset("g", "t", StartFrom.earliest()),
-                () -> admin.resetOffset("g", first, StartFrom.earliest()),
-                () -> admin.resetOffset("g", first, 3),
-                () -> admin.skipBacklog("g", "t"))) {
+                () -> admin.resetOffset(group, topic, StartFrom.earliest()),
+                () -> admin.resetOffset(group, first, StartFrom.earliest()),
+                () -> admin.resetOffset(group, first, 3),
+                () -> admin.skipBacklog(group, topic))) {
             assertThatThrownBy(reset)
                     .hasMessageContaining("startFrom")
                     .isInstanceOfSatisfying(
@@ -137,15 +141,15 @@ class MovingOffsetsTest {
     @Test
     void aGroupOfPullConsumersIsResetThoughItIsRegisteredNowhere() {
         live.send(60);
-        TopicPartition first = new TopicPartition("t", 0);
-        PullConsumerOptions options = PullConsumerOptions.builder().group("g").build();
+        TopicPartition first = new TopicPartition(topic, 0);
+        PullConsumerOptions options = PullConsumerOptions.builder().group(group).build();
         try (PullConsumer consumer = live.client.pullConsumer(options)) {
             consumer.commit(Map.of(first, 3L));
-            assertThat(admin.skipBacklog("g", "t"))
+            assertThat(admin.skipBacklog(group, topic))
                     .hasSize(PARTITIONS)
                     .allSatisfy((partition, offset) -> assertThat(offset).isEqualTo(10));
             assertThat(consumer.committed(first)).hasValue(10);
-            assertThat(admin.resetOffset("g", first, 4_711))
+            assertThat(admin.resetOffset(group, first, 4_711))
                     .as("there is no more")
                     .isEqualTo(10);
         }
@@ -153,26 +157,26 @@ class MovingOffsetsTest {
 
     @Test
     void aClonedGroupGoesOnWhereTheOtherStandsAndAForkIsRefusedForTimesUnknown() throws Exception {
-        StreamFleet.Sailor sailor = live.fleet.launch(stream("g").build());
+        StreamFleet.Sailor sailor = live.fleet.launch(stream(group).build());
         live.send(60);
         Nodes.await(
                 "committed",
-                () -> admin.groupProgress("g", "t").stream()
+                () -> admin.groupProgress(group, topic).stream()
                         .allMatch(progress -> progress.offset() >= 0 && progress.lag() == 0));
         sailor.leave();
-        live.cluster.stop(live.cluster.metaLeader());
-        List<GroupCopy> copies = admin.cloneGroup("g", "copy");
+        cluster.stop(cluster.metaLeader());
+        List<GroupCopy> copies = admin.cloneGroup(group, "copy");
         assertThat(copies).hasSize(PARTITIONS).allMatch(copy -> copy.offset() == 10 && copy.stateAt() != null);
         live.send(60);
         StreamFleet.Sailor clone = live.fleet.launch(stream("copy").build());
         Nodes.await("what came since", () -> clone.bodies.size() == 60);
         assertThat(clone.bodies).doesNotContain("m59").contains("m60", "m119");
 
-        assertThatThrownBy(() -> admin.forkGroup("g", "fork", Instant.now().minus(Duration.ofDays(1))))
+        assertThatThrownBy(() -> admin.forkGroup(group, "fork", Instant.now().minus(Duration.ofDays(1))))
                 .isInstanceOfSatisfying(
                         RaftMqException.class,
                         refused -> assertThat(refused.code()).isEqualTo(FailureCode.OFFSET_OUT_OF_RANGE));
-        assertThatThrownBy(() -> admin.cloneGroup("g", "copy"))
+        assertThatThrownBy(() -> admin.cloneGroup(group, "copy"))
                 .isInstanceOfSatisfying(
                         RaftMqException.class,
                         refused -> assertThat(refused.code()).isEqualTo(FailureCode.GROUP_EXISTS));
@@ -180,16 +184,16 @@ class MovingOffsetsTest {
 
     @Test
     void aNewRevisionOfTheSubscriptionsTakesOverWhileTheOldMembersDrain() throws Exception {
-        live.cluster.createTopic("more", 1);
+        cluster.createTopic("more", 1);
         Set<String> byOld = ConcurrentHashMap.newKeySet();
         Set<String> byNew = ConcurrentHashMap.newKeySet();
         live.send(60);
-        try (PushConsumer old = live.client.pushConsumer(push("g").revision(1).build(), message -> {
+        try (PushConsumer old = live.client.pushConsumer(push(group).revision(1).build(), message -> {
                     byOld.add(message.bodyAsString());
                     return ConsumeResult.SUCCESS;
                 });
                 PushConsumer newer = live.client.pushConsumer(
-                        push("g").revision(2).subscribe("more").build(), message -> {
+                        push(group).revision(2).subscribe("more").build(), message -> {
                             byNew.add(message.bodyAsString());
                             return ConsumeResult.SUCCESS;
                         })) {
@@ -198,7 +202,7 @@ class MovingOffsetsTest {
             awaitNoLag();
             newer.start();
             live.send(60);
-            live.cluster.stop(live.cluster.leaderOf(live.uid));
+            cluster.stop(cluster.leaderOf(live.uid));
             live.send(60);
             Nodes.await("nothing is lost on the way", () -> {
                 Set<String> all = ConcurrentHashMap.newKeySet();
@@ -219,13 +223,12 @@ class MovingOffsetsTest {
 
     @Test
     void anOperatorsChoiceOfLeaderIsKept() throws Exception {
-        TopicPartition partition = new TopicPartition("t", 0);
-        int before = live.cluster.leaderOf(live.uid);
+        TopicPartition partition = new TopicPartition(topic, 0);
+        int before = cluster.leaderOf(live.uid);
         int wanted = before % 3 + 1;
         admin.transferLeader(partition, wanted);
         Nodes.await(
-                "the chosen one is preferred",
-                () -> live.cluster.partition(live.uid).getReplicas(0) == wanted);
-        live.cluster.awaitPreferredLeader(live.uid);
+                "the chosen one is preferred", () -> cluster.partition(live.uid).getReplicas(0) == wanted);
+        cluster.awaitPreferredLeader(live.uid);
     }
 }

@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Starts nodes for tests, on free ports. */
@@ -25,6 +27,8 @@ final class Nodes {
 
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(
             Simulation.isActive() ? 0 : (int) (ProcessHandle.current().pid() * 31 % PORTS));
+
+    private static final Queue<AssertionError> FATAL_ERRORS = new ConcurrentLinkedQueue<>();
 
     private Nodes() {}
 
@@ -72,7 +76,10 @@ final class Nodes {
         BrokerNode node = new BrokerNode(
                 config,
                 (what, cause) -> {
-                    throw new AssertionError(what, cause);
+                    AssertionError error =
+                            new AssertionError("fatal error of the node in " + config.dataDir() + ": " + what, cause);
+                    FATAL_ERRORS.add(error);
+                    throw error;
                 },
                 why -> {
                     throw new AssertionError(why);
@@ -99,6 +106,15 @@ final class Nodes {
         }
     }
 
+    /** Fails if a node has reported an error since the last call that would have ended its process. */
+    static void assertNoFatalErrors() {
+        AssertionError first = FATAL_ERRORS.poll();
+        FATAL_ERRORS.clear();
+        if (first != null) {
+            throw first;
+        }
+    }
+
     /** Waits until every node has applied the metadata that any of them has now. */
     static void awaitMetadataSpread(Collection<BrokerNode> nodes) throws Exception {
         long newest = nodes.stream()
@@ -110,14 +126,15 @@ final class Nodes {
                 () -> nodes.stream().allMatch(node -> node.api().image().index() >= newest));
     }
 
-    /** Asks again and again until the answer is yes; fails after 60 s. */
+    /** Polls until the condition holds, and fails after 60 s. Long waits poll less often, to save CPU time. */
     static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + 60_000_000_000L;
+        long start = System.nanoTime();
         while (!condition.call()) {
-            if (System.nanoTime() > deadline) {
+            long waitedMs = (System.nanoTime() - start) / 1_000_000;
+            if (waitedMs > 60_000) {
                 throw new AssertionError("not within 60 s: " + what);
             }
-            Thread.sleep(10);
+            Thread.sleep(Math.min(10 + waitedMs / 20, 100));
         }
     }
 }

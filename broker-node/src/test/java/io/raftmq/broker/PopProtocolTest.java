@@ -12,21 +12,19 @@ import io.raftmq.client.Quota;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.meta.record.FeatureLevel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** POP request by request, on a node that pops by default. Above all, what a push consumer must never be given. */
 @Tag("cluster")
@@ -35,7 +33,19 @@ class PopProtocolTest {
     private static final int ACK = 200_051;
     private static final int CHANGE = 200_053;
 
-    private static TestCluster cluster;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(
+            1,
+            Map.of(
+                    "rocketmq.namesrv.port",
+                    "0",
+                    "rocketmq.broker.port",
+                    "0",
+                    "rocketmq.group-start",
+                    "latest",
+                    "rocketmq.default-request-mode",
+                    "pop"));
+
     private static RaftMqClient client;
     private static Producer producer;
 
@@ -45,29 +55,10 @@ class PopProtocolTest {
     private String name;
 
     @BeforeAll
-    static void start(@TempDir Path dir) throws Exception {
-        cluster = new TestCluster(
-                dir,
-                1,
-                Map.of(
-                        "rocketmq.namesrv.port",
-                        "0",
-                        "rocketmq.broker.port",
-                        "0",
-                        "rocketmq.group-start",
-                        "latest",
-                        "rocketmq.default-request-mode",
-                        "pop"));
+    static void start() throws Exception {
         Nodes.await("the feature level", () -> cluster.node(1).api().image().featureLevel() >= FeatureLevel.POP);
-        client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort());
+        client = cluster.client();
         producer = client.producer();
-    }
-
-    @AfterAll
-    static void stop() {
-        producer.close();
-        client.close();
-        cluster.close();
     }
 
     @BeforeEach

@@ -15,9 +15,9 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.StreamConsumer;
 import io.raftmq.client.StreamConsumerOptions;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -26,26 +26,28 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Push consumers of exclusive, queue-bound and broadcast groups, while leaders and members go. */
 @Tag("cluster")
 class PushModesTest {
-    @TempDir
-    Path dir;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
+
+    private final String topic = cluster.name("t");
+    private final String group = cluster.name("g");
 
     private LiveGroups live;
-    private TestCluster cluster;
 
     @BeforeEach
     void start() throws Exception {
-        live = new LiveGroups(dir);
-        cluster = live.cluster;
+        live = new LiveGroups(cluster, topic);
     }
 
     @AfterEach
     void stop() throws Exception {
         live.close();
+        cluster.client().admin().deleteTopic(topic);
     }
 
     /** A consumer and what it has consumed. */
@@ -55,7 +57,7 @@ class PushModesTest {
 
         Member(PushConsumerOptions.Builder options) {
             consumer = live.client.pushConsumer(
-                    options.subscribe("t")
+                    options.subscribe(topic)
                             .startFrom(StartFrom.earliest())
                             .retryDelays(List.of(Duration.ofMillis(10)))
                             .build(),
@@ -72,8 +74,8 @@ class PushModesTest {
         }
     }
 
-    private static PushConsumerOptions.Builder group(PushMode mode) {
-        return PushConsumerOptions.builder("g").mode(mode);
+    private PushConsumerOptions.Builder group(PushMode mode) {
+        return PushConsumerOptions.builder(group).mode(mode);
     }
 
     @Test
@@ -122,7 +124,7 @@ class PushModesTest {
         CountDownLatch finish = new CountDownLatch(1);
         Set<String> hungHad = ConcurrentHashMap.newKeySet();
         PushConsumerOptions options = group(PushMode.EXCLUSIVE)
-                .subscribe("t")
+                .subscribe(topic)
                 .startFrom(StartFrom.earliest())
                 .maxProcessing(Duration.ofSeconds(2))
                 .build();
@@ -151,8 +153,8 @@ class PushModesTest {
 
     @Test
     void aStreamConsumerThatIsNotPolledGivesUpItsPartitionsUntilItIs() throws Exception {
-        StreamConsumerOptions.Builder options = StreamConsumerOptions.builder("g")
-                .subscribe("t")
+        StreamConsumerOptions.Builder options = StreamConsumerOptions.builder(group)
+                .subscribe(topic)
                 .startFrom(StartFrom.earliest())
                 .autoCommit(Duration.ZERO);
         try (StreamConsumer idle = live.client.streamConsumer(
@@ -177,16 +179,16 @@ class PushModesTest {
     @Test
     void aStreamConsumersFilterRunsOnTheBroker() throws Exception {
         StreamConsumerOptions.Builder options =
-                StreamConsumerOptions.builder("g").startFrom(StartFrom.earliest());
+                StreamConsumerOptions.builder(group).startFrom(StartFrom.earliest());
         StreamFleet.Sailor some =
-                live.fleet.launch(options.subscribe("t", Filter.sql("n < 30")).build());
+                live.fleet.launch(options.subscribe(topic, Filter.sql("n < 30")).build());
         live.send(100);
         Nodes.await("what passes is read", () -> some.bodies.size() == 30);
-        GroupWatch watch = new GroupWatch(cluster, "g", live.uid, PARTITIONS);
+        GroupWatch watch = new GroupWatch(cluster, group, live.uid, PARTITIONS);
         Nodes.await("and what does not pass is done too", () -> watch.committed() == 100);
         assertThat(some.bodies).hasSize(30);
         try (StreamConsumer bad = live.client.streamConsumer(StreamConsumerOptions.builder("bad")
-                .subscribe("t", Filter.sql("n <"))
+                .subscribe(topic, Filter.sql("n <"))
                 .build())) {
             assertThatThrownBy(() -> bad.poll(Duration.ofSeconds(30)))
                     .isInstanceOfSatisfying(

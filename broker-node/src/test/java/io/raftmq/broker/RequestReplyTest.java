@@ -18,7 +18,6 @@ import io.raftmq.client.Replier;
 import io.raftmq.client.Requester;
 import io.raftmq.client.RequesterOptions;
 import io.raftmq.client.StartFrom;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,37 +28,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Requests and their replies, through three nodes of which one may end at any time. */
 @Tag("cluster")
 class RequestReplyTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    @TempDir
-    @SuppressWarnings("NullAway.Init") // set by JUnit
-    static Path dir;
-
-    @SuppressWarnings("NullAway.Init")
-    private static TestCluster cluster;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
 
     @SuppressWarnings("NullAway.Init")
     private static RaftMqClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of());
-        client = RaftMqClient.connect(cluster.bootstrap());
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.close();
+    static void start() {
+        client = cluster.client();
     }
 
     @Test

@@ -171,11 +171,6 @@ class RocketMqRoutesTest {
                     () -> client.ask(requests.of(MAX_OFFSET)).code() == 0);
             stopped = CompletableFuture.runAsync(() -> cluster.stop(3));
             awaitRoute(route -> !addresses(route, 0).containsValue(draining));
-            Nodes.await(
-                    "the node has handed over any leadership",
-                    () -> client.ask(requests.of(MAX_OFFSET)).code() == 0
-                            && cluster.isRunning(cluster.partition(uid).getLeader())
-                            && cluster.isRunning(cluster.metadata().getMetaLeader()));
 
             Command sent = client.ask(requests.of(SEND));
             assertThat(sent.code()).as(sent.remark()).isZero();

@@ -3,7 +3,6 @@ package io.raftmq.broker;
 import com.google.protobuf.MessageLite;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.config.BrokerConfig;
-import io.raftmq.broker.net.ProcessPauses;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.ErrorCode;
@@ -20,7 +19,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A cluster of one node and one connection to it, with the requests that tests make most. */
 final class SingleNode implements AutoCloseable {
@@ -74,16 +72,10 @@ final class SingleNode implements AutoCloseable {
         return probe.ask(api, header);
     }
 
-    /** Sends one body outside of any sequence. Like a producer, it resends what the node refuses after a pause of the process. */
+    /** Sends one body outside of any sequence. */
     WireProbe.Reply send(long uid, byte[] body) throws IOException {
         ProduceRequest request = ProduceRequest.newBuilder().setTopicUid(uid).build();
-        byte[] batch = WireProbe.batch(BatchHeader.NO_PRODUCER, 0, body);
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        WireProbe.Reply reply;
-        do {
-            reply = probe.ask(ApiKey.PRODUCE, request, batch);
-        } while (reply.failed() && reply.failure().equals(ProcessPauses.refusal()) && System.nanoTime() - deadline < 0);
-        return reply;
+        return probe.ask(ApiKey.PRODUCE, request, WireProbe.batch(BatchHeader.NO_PRODUCER, 0, body));
     }
 
     /** Sends one body, which is stored; answers its offset. */
@@ -157,5 +149,6 @@ final class SingleNode implements AutoCloseable {
         probe.close();
         node.close();
         node = null;
+        Nodes.assertNoFatalErrors();
     }
 }

@@ -111,5 +111,6 @@ public final class SiteCluster implements AutoCloseable {
     @Override
     public void close() {
         IntStream.rangeClosed(1, size).parallel().forEach(cluster::abort);
+        cluster.close();
     }
 }

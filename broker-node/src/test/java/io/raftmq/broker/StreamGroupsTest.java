@@ -9,7 +9,6 @@ import io.raftmq.client.StartFrom;
 import io.raftmq.client.StreamConsumerOptions;
 import io.raftmq.client.StreamMode;
 import io.raftmq.client.TopicPartition;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,35 +17,37 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Groups whose partitions are assigned, while leaders and members come and go. */
 @Tag("cluster")
 class StreamGroupsTest {
-    @TempDir
-    Path dir;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
+
+    private final String topic = cluster.name("t");
+    private final String group = cluster.name("g");
 
     private LiveGroups live;
-    private TestCluster cluster;
     private StreamFleet fleet;
     private GroupWatch watch;
 
     @BeforeEach
     void start() throws Exception {
-        live = new LiveGroups(dir);
-        cluster = live.cluster;
+        live = new LiveGroups(cluster, topic);
         fleet = live.fleet;
-        watch = new GroupWatch(cluster, "g", live.uid, PARTITIONS);
+        watch = new GroupWatch(cluster, group, live.uid, PARTITIONS);
     }
 
     @AfterEach
     void stop() throws Exception {
         live.close();
+        cluster.client().admin().deleteTopic(topic);
     }
 
-    private static StreamConsumerOptions.Builder options() {
-        return StreamConsumerOptions.builder("g")
-                .subscribe("t")
+    private StreamConsumerOptions.Builder options() {
+        return StreamConsumerOptions.builder(group)
+                .subscribe(topic)
                 .startFrom(StartFrom.earliest())
                 .autoCommit(Duration.ZERO);
     }

@@ -35,10 +35,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Whole nodes in this process that make a cluster, and a client of the barest kind. May be used by several threads. */
-final class TestCluster implements AutoCloseable {
+sealed class TestCluster implements AutoCloseable permits SharedCluster {
     private static final long PRODUCER = 77;
 
-    private final Path dir;
+    private Path dir;
     private final Map<Integer, Map<String, String>> settings = new HashMap<>();
     private final Map<Integer, BrokerNode> nodes = new ConcurrentSkipListMap<>();
     private final Map<Integer, Host> hosts = new ConcurrentSkipListMap<>();
@@ -50,6 +50,13 @@ final class TestCluster implements AutoCloseable {
 
     /** The same, with settings by node id. */
     TestCluster(Path dir, int founders, IntFunction<Map<String, String>> more) throws Exception {
+        form(dir, founders, more);
+    }
+
+    /** Has no nodes until {@link #form} is called. */
+    TestCluster() {}
+
+    final void form(Path dir, int founders, IntFunction<Map<String, String>> more) throws Exception {
         this.dir = dir;
         List<String> list = new ArrayList<>();
         for (int id = 1; id <= founders; id++) {
@@ -344,6 +351,7 @@ final class TestCluster implements AutoCloseable {
     public void close() {
         nodes.values().parallelStream().forEach(BrokerNode::close);
         nodes.clear(); // a static field would keep their direct buffers until the last test
+        Nodes.assertNoFatalErrors();
     }
 
     private BrokerNode open(int id) {

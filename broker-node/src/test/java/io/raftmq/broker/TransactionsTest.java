@@ -28,7 +28,6 @@ import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.client.TransactionResult;
 import io.raftmq.store.GroupId;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,11 +45,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Transactions through three nodes, of which the leader may end at any time. */
 @Tag("cluster")
@@ -58,26 +56,15 @@ class TransactionsTest {
     /** Of a producer whose answer is not wanted. */
     private static final TransactionChecker NOBODY_KNOWS = question -> TransactionDecision.UNKNOWN;
 
-    @TempDir
-    @SuppressWarnings("NullAway.Init") // set by JUnit
-    static Path dir;
-
-    @SuppressWarnings("NullAway.Init")
-    private static TestCluster cluster;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(3, Map.of());
 
     @SuppressWarnings("NullAway.Init")
     private static RaftMqClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new TestCluster(dir, 3, Map.of());
-        client = RaftMqClient.connect(cluster.bootstrap());
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.close();
+    static void start() {
+        client = cluster.client();
     }
 
     @Test

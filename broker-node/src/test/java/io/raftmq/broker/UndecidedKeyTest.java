@@ -20,7 +20,6 @@ import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ProduceRequest;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,35 +28,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Only the send under a key that an undecided transaction holds waits or fails. */
 @Tag("cluster")
 @Timeout(120)
 class UndecidedKeyTest {
-    @TempDir
-    static Path dir;
 
-    private static TestCluster cluster;
+    @RegisterExtension
+    static final SharedCluster cluster = new SharedCluster(1, Map.of());
+
     private static RaftMqClient client;
     private static Producer producer;
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new TestCluster(dir, 1, Map.of());
-        client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort());
+    static void start() {
+        client = cluster.client();
         producer = client.producer();
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.close();
     }
 
     private static long topic(String name) {
