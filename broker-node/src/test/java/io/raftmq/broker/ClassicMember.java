@@ -37,10 +37,10 @@ final class ClassicMember implements AutoCloseable {
     }
 
     ClassicMember join() throws IOException {
-return join("CONSUME_PASSIVELY");
-}
+        return join("CONSUME_PASSIVELY");
+    }
 
-ClassicMember join(String consumeType) throws IOException {
+    ClassicMember join(String consumeType) throws IOException {
         ask(
                 34,
                 Map.of(),

@@ -75,6 +75,8 @@ class DeletionsTest {
         }
         ok("POST /groups/" + name + "/reject", "{'receipt': '" + receive(name).text("/messages/0/receipt") + "'}");
         assertThat(receive(name).text("/messages/0/body")).isEqualTo("m1");
+        // A receive responds before its lease is committed.
+        Nodes.await("the lease", () -> admin.groupProgress(name, name).get(0).offset() == 2);
     }
 
     private static RestClient.Reply receive(String name) throws Exception {

@@ -360,10 +360,11 @@ class DumpTest {
         Path data = copy(stopped, dir.resolve("data"));
         List<Path> segments = segments(data);
         try (RandomAccessFile file = new RandomAccessFile(segments.get(0).toFile(), "rw")) {
-            file.setLength(find(segments.get(0), order(5)));
+            file.setLength(Files.readString(segments.get(0), ISO_8859_1).indexOf(order(5)));
         }
+        String last = Files.readString(segments.get(2), ISO_8859_1);
         int firstOfLast = IntStream.range(0, ORDERS)
-                .filter(i -> find(segments.get(2), order(i)) >= 0)
+                .filter(i -> last.contains(order(i)))
                 .findFirst()
                 .orElseThrow();
         Files.delete(segments.get(1));
@@ -473,14 +474,6 @@ class DumpTest {
         return walk(data.resolve("store/log")).stream()
                 .filter(file -> file.toString().endsWith(".log"))
                 .toList();
-    }
-
-    private static int find(Path file, String text) {
-        try {
-            return Files.readString(file, ISO_8859_1).indexOf(text);
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
     }
 
     private static void flip(Path data, String text) throws IOException {

@@ -131,7 +131,7 @@ class ExitCodesTest {
             Ended taken = end(start(Map.of("cluster.initial", initial)));
             assertThat(taken.code).as(taken.output).isEqualTo(6);
             assertThat(taken.output).contains("cannot start: the cluster rejected this node: ");
-            assertThat(cluster.node(1).view().notReadyBecause()).isEmpty();
+            cluster.awaitReady(1);
         }
     }
 

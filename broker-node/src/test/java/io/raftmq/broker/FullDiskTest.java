@@ -179,6 +179,7 @@ class FullDiskTest {
                 WireProbe.Reply reply = node.send(uid, body);
                 if (reply.failed()) {
                     assertThat(reply.code()).isEqualTo(ErrorCode.DISK_FULL);
+                    Thread.sleep(reply.failure().getRetryAfterMs());
                     return false;
                 }
                 assertThat(reply.as(ProduceResponse.parser()).getBaseOffset()).isEqualTo(expected);
@@ -198,7 +199,7 @@ class FullDiskTest {
                 assertThat(reply.code()).isEqualTo(ErrorCode.DISK_FULL);
                 assertThat(reply.failure().getRetryAfterMs()).isPositive();
                 refusedSince = refused++ == 0 ? System.nanoTime() : refusedSince;
-                Thread.sleep(20);
+                Thread.sleep(100);
             } else {
                 stored++;
                 refused = 0;

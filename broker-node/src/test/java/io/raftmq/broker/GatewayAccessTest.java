@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -115,32 +114,30 @@ class GatewayAccessTest {
         List<Object> before = state();
         // The message id stays: that some topic has a given uid is no secret in the native protocol either.
         RemotingRequests missing = new RemotingRequests("nothing", "nobodys", "host@none", existing.topicUid());
-        SoftAssertions softly = new SoftAssertions();
         try (RemotingProbe nobody = gateway.probe("nobody");
                 RemotingProbe admin = gateway.loggedIn("admin")) {
             for (int code : allCodes()) {
                 Command response = nobody.ask(existing.of(code));
                 if (GUARDED.contains(code)) {
-                    softly.assertThat(response.code())
+                    assertThat(response.code())
                             .as("code %d: %s", code, text(response))
                             .isIn(NO_PERMISSION, 17, 22);
                 } else if (!OPEN.contains(code)) {
-                    softly.assertThat(admin.ask(existing.of(code)).code())
+                    assertThat(admin.ask(existing.of(code)).code())
                             .as("code %d is neither open nor guarded", code)
                             .isEqualTo(3);
                 }
-                softly.assertThat(withoutNames(response, existing))
+                assertThat(withoutNames(response, existing))
                         .as("code %d tells what exists", code)
                         .isEqualTo(withoutNames(nobody.ask(missing.of(code)), missing));
 
                 // Only the message id is real here, so any name in the response is a leak.
                 RemotingRequests byId = new RemotingRequests("", "nobodys", "host@none", existing.topicUid());
-                softly.assertThat(text(nobody.ask(byId.of(code))))
+                assertThat(text(nobody.ask(byId.of(code))))
                         .as("code %d", code)
                         .doesNotContain("payroll", "clerks", "host@desk", RemotingRequests.BODY);
             }
         }
-        softly.assertAll();
         assertThat(state()).isEqualTo(before);
         assertThat(owner.pushed).extracting(Command::code).isSubsetOf(40);
     }

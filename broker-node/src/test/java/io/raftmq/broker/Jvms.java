@@ -22,6 +22,8 @@ final class Jvms {
                 "-XX:+UseSerialGC",
                 "-XX:MetaspaceSize=128m",
                 "-XX:-UsePerfData",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                 "-Djava.io.tmpdir=" + output.getParent(),

@@ -38,7 +38,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -290,26 +289,25 @@ class RestApiTest {
         refused(404, "no topic speled", receive, "{'subscriptions': {'spelled': '*', 'speled': '*'}, 'wait': '0s'}");
         refused(404, "no consumer group carefull", receive, "{'topic': '%DLQ%carefull', 'wait': '0s'}");
         ok("POST /groups/undertaker/receive", "{'topic': '%DLQ%careful', 'wait': '0s'}");
-        SoftAssertions.assertSoftly(softly -> Stream.of(
-                        "GET /groups/careful?topic=speled|",
-                        "GET /groups/careful/claim?topic=speled&key=k|",
-                        "DELETE /groups/careful/claim?topic=speled&key=k|",
-                        "GET /groups/careful/dead-letters?topic=speled|",
-                        "DELETE /groups/careful/dead-letters?topic=speled|",
-                        "GET /groups/carefull/dead-letters|",
-                        "GET /groups/carefull/ledger|",
-                        "GET /groups/careful/ledger?topic=speled|",
-                        "POST /groups/careful/dead-letters/resend|{'topic': 'speled'}",
-                        "POST /groups/careful/skip|{'topic': 'speled'}",
-                        "POST /groups/careful/reset-offset|{'topic': 'speled', 'to': '0', 'partition': 0}",
-                        "GET /topics/speled/messages|",
-                        "GET /topics/speled/partitions/0/messages/0|",
-                        "GET /topics/speled/audit|",
-                        "GET /topics/speled/timers|",
-                        "GET /topics/speled/transactions|")
-                .map(each -> each.split("\\|", -1))
-                .forEach(each -> softly.assertThatCode(() -> refused(404, "UNKNOWN_", each[0], each[1]))
-                        .doesNotThrowAnyException()));
+        assertThat(Stream.of(
+                                "GET /groups/careful?topic=speled|",
+                                "GET /groups/careful/claim?topic=speled&key=k|",
+                                "DELETE /groups/careful/claim?topic=speled&key=k|",
+                                "GET /groups/careful/dead-letters?topic=speled|",
+                                "DELETE /groups/careful/dead-letters?topic=speled|",
+                                "GET /groups/carefull/dead-letters|",
+                                "GET /groups/carefull/ledger|",
+                                "GET /groups/careful/ledger?topic=speled|",
+                                "POST /groups/careful/dead-letters/resend|{'topic': 'speled'}",
+                                "POST /groups/careful/skip|{'topic': 'speled'}",
+                                "POST /groups/careful/reset-offset|{'topic': 'speled', 'to': '0', 'partition': 0}",
+                                "GET /topics/speled/messages|",
+                                "GET /topics/speled/partitions/0/messages/0|",
+                                "GET /topics/speled/audit|",
+                                "GET /topics/speled/timers|",
+                                "GET /topics/speled/transactions|")
+                        .map(each -> each.split("\\|", -1)))
+                .allSatisfy(each -> refused(404, "UNKNOWN_", each[0], each[1]));
         assertThat(cluster.admin().describeGroup("careful").orElseThrow().subscriptions())
                 .containsOnlyKeys("spelled");
         assertThat(cluster.admin().listTopics()).doesNotContain("speled");

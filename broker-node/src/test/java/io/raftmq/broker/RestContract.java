@@ -1,6 +1,7 @@
 package io.raftmq.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.broker.RestClient.Operation;
@@ -14,7 +15,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.assertj.core.api.SoftAssertions;
 
 /** The checks of {@link RestApiTest} that run against every operation in the OpenAPI document. */
 final class RestContract {
@@ -81,48 +81,40 @@ final class RestContract {
     }
 
     void checkPermissions() throws Exception {
-        SoftAssertions softly = new SoftAssertions();
         for (Operation operation : api.operations) {
             String id = operation.id();
-            softly.assertThat(call(null, operation, Map.of()).status())
+            assertThat(call(null, operation, Map.of()).status())
                     .as("anonymous %s", id)
                     .isEqualTo(401);
             Reply observer = call("watcher", operation, Map.of());
             boolean visible = operation.method().equals("GET") && !HIDDEN_FROM_OBSERVERS.contains(id);
-            softly.assertThat(observer.status())
-                    .as("observer %s: %s", id, observer)
-                    .isEqualTo(visible ? 200 : 403);
+            assertThat(observer.status()).as("observer %s: %s", id, observer).isEqualTo(visible ? 200 : 403);
             Reply sender = call("sender", operation, Map.of());
-            softly.assertThat(sender.status())
-                    .as("sender %s: %s", id, sender)
-                    .isEqualTo(FOR_SENDERS.contains(id) ? 200 : 403);
+            assertThat(sender.status()).as("sender %s: %s", id, sender).isEqualTo(FOR_SENDERS.contains(id) ? 200 : 403);
         }
-        softly.assertAll();
     }
 
     /** Each documented parameter is known and checked, and any other is refused. No request here may take effect. */
     void checkParameters() throws Exception {
-        SoftAssertions softly = new SoftAssertions();
         for (Operation operation : api.operations) {
             Set<String> names = new TreeSet<>();
             operation.bodySchema().path("properties").fieldNames().forEachRemaining(names::add);
             query(operation)
                     .forEach(parameter -> names.add(parameter.path("name").asText()));
             String refusal = call("boss", operation, Map.of("bogus", "1")).text("/error/message");
-            softly.assertThat(refusal).as(operation.id()).startsWith("parameter 'bogus' is unknown; expected: ");
-            softly.assertThat(refusal.replaceFirst(".*expected: ", "").split(", ", -1))
+            assertThat(refusal).as(operation.id()).startsWith("parameter 'bogus' is unknown; expected: ");
+            assertThat(refusal.replaceFirst(".*expected: ", "").split(", ", -1))
                     .as(operation.id())
                     .containsExactlyInAnyOrderElementsOf(names.isEmpty() ? Set.of("none") : names);
             for (String name : names) {
                 Object bad = !operation.bodySchema().isMissingNode() ? 1.5 : name.equals("after") ? "!" : "";
                 Reply reply = call("boss", operation, Map.of(name, bad));
-                softly.assertThat(reply.toString())
+                assertThat(reply.toString())
                         .as("%s %s", operation.id(), name)
                         .startsWith("400")
                         .contains("parameter '" + name + "'");
             }
         }
-        softly.assertAll();
     }
 
     private static List<JsonNode> query(Operation operation) {
