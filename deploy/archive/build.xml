@@ -12,7 +12,7 @@
     </and>
   </condition>
 
-  <property name="programs" value="bin/raftmq bin/cluster bin/quickstart container/entrypoint" />
+  <property name="programs" value="bin/raftmq bin/cluster bin/class-cache bin/quickstart container/entrypoint" />
 
   <target name="archive" unless="reuse">
     <delete dir="${stage}" />
@@ -21,7 +21,7 @@
     </delete>
 
     <copy todir="${stage}/bin">
-      <fileset dir="." includes="raftmq cluster quickstart lib/*" />
+      <fileset dir="." includes="raftmq cluster class-cache quickstart lib/*" />
     </copy>
     <copy todir="${stage}">
       <fileset dir="archive" includes="README.txt NOTICE conf/* licenses/*" />

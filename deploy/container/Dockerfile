@@ -21,6 +21,10 @@ RUN ln -s bin /opt/raftmq/deploy
 
 ENV PATH=/opt/raftmq/bin:$PATH
 
+# The class archive, which shortens every start. The image also works without it.
+ENV RAFTMQ_CLASS_CACHE=/opt/raftmq/cache
+RUN mkdir /opt/raftmq/cache && (class-cache >/dev/null || true) && chmod -R a+rX /opt/raftmq/cache
+
 USER raftmq
 VOLUME /var/lib/raftmq
 # Clients, Raft, HTTP (health, metrics); name server, broker and gRPC for RocketMQ clients; the VIP ports of the first two.

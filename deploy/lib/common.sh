@@ -18,12 +18,14 @@ else
   RAFTMQ_SUITE=${RAFTMQ_SUITE:-$REPOSITORY_DIR/lib/suite}
 fi
 
+. "$DEPLOY_DIR/lib/class-cache.sh"
+
 fail() {
   printf '%s: %s\n' "${0##*/}" "$1" >&2
   exit "${2:-1}"
 }
 
-# Sets JAVA to a Java of at least version 17.
+# Sets JAVA to a Java of at least version 17, and JAVA_FEATURE to its version if that is known.
 find_java() {
   if [ -n "${JAVA_HOME:-}" ]; then
     JAVA=$JAVA_HOME/bin/java
@@ -32,12 +34,12 @@ find_java() {
     JAVA=$(command -v java) || fail "no java on the PATH: install JDK 17 (Debian: openjdk-17-jdk-headless) or set JAVA_HOME"
   fi
   # The release file is read instead of starting a JVM for a tenth of a second only to ask its version.
-  local home version release
+  local home release
   home=$(dirname "$(dirname "$(readlink -f "$JAVA")")")
   release=$home/release
   [ -r "$release" ] || return 0
-  version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$release")
-  [ "${version:-17}" -ge 17 ] || fail "$JAVA is Java $version; RaftMQ needs 17 or newer"
+  JAVA_FEATURE=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$release")
+  [ "${JAVA_FEATURE:-17}" -ge 17 ] || fail "$JAVA is Java $JAVA_FEATURE; RaftMQ needs 17 or newer"
 }
 
 # Whether the jars are there and no source, template or resource is newer than the stamp that the build leaves. Takes milliseconds.
@@ -107,6 +109,7 @@ exec_suite() {
   jvm_command
   local class_path=$((${#JVM[@]} - 1))
   JVM[class_path]="$RAFTMQ_LIB/*:$RAFTMQ_SUITE/*"
+  use_class_archive node || true
   exec "${JVM[@]}" -Draftmq.deploy="$DEPLOY_DIR" \
     -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=ERROR "$@"
 }

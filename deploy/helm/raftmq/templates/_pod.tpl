@@ -30,7 +30,7 @@ securityContext: {{- toYaml .Values.containerSecurityContext | nindent 2 }}
 
 {{/* Lets the raftmq command log in without options. */}}
 {{- define "raftmq.toolEnv" -}}
-- {name: RAFTMQ_CLASS_CACHE, value: "off"}
+- {name: RAFTMQ_CLASS_CACHE, value: /opt/raftmq/cache}
 {{- if ne .Values.auth.mode "off" }}
 - {name: RAFTMQ_KEY_FILE, value: /etc/raftmq/key/cluster.key}
 {{- end }}

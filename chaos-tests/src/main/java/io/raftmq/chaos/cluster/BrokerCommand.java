@@ -1,11 +1,13 @@
 package io.raftmq.chaos.cluster;
 
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How a broker, or another process, is started from this JVM's own class path, with the flags that the scripts use too. */
+/** How a broker, or another process, is started, with the flags that the scripts use too. */
 public final class BrokerCommand {
     /** System property: the repository's {@code deploy} directory, where the JVM flags are kept. */
     public static final String DEPLOY_PROPERTY = "raftmq.deploy";
@@ -19,14 +21,21 @@ public final class BrokerCommand {
     public static List<String> server(Path config, String... more) {
         List<String> words = new ArrayList<>(List.of("server", "--config", config.toString()));
         words.addAll(List.of(more));
-        List<String> flags = new ArrayList<>(ClassArchive.flags());
+        List<String> flags = new ArrayList<>();
         // The broker's own, even where a test's is on the class path too: what a node did must be told when a test
         // fails.
         flags.add("-Dlogback.configurationFile=logback.xml");
+        if (BrokerCommand.class.desiredAssertionStatus()) {
+            flags.add("-ea:io.raftmq...");
+        }
         if (fewCores()) {
             flags.add("-XX:TieredStopAtLevel=1");
         }
-        return java(flags, ClassArchive.brokerClassPath(classPath()), MAIN, words);
+        return java(
+                flags,
+                ClassArchive.current().map(ClassArchive::classPath).orElseGet(BrokerCommand::classPath),
+                MAIN,
+                words);
     }
 
     /**
@@ -35,7 +44,10 @@ public final class BrokerCommand {
      * @param flags of the JVM, which win over those that all have
      */
     public static List<String> java(List<String> flags, String main, List<String> words) {
-        return java(flags, classPath(), main, words);
+        String archived = ClassArchive.current()
+                .map(archive -> archive.classPath() + File.pathSeparator)
+                .orElse("");
+        return java(flags, archived + classPath(), main, words);
     }
 
     private static List<String> java(List<String> flags, String classPath, String main, List<String> words) {
@@ -43,6 +55,10 @@ public final class BrokerCommand {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("@" + options("jvm.options"));
         command.add("@" + options("collector.options"));
+        ClassArchive.current().ifPresent(archive -> command.add("-XX:SharedArchiveFile=" + archive.file()));
+        if (hasHugePages()) {
+            command.add("-XX:+UseTransparentHugePages");
+        }
         command.addAll(flags);
         command.add("-cp");
         command.add(classPath);
@@ -54,6 +70,15 @@ public final class BrokerCommand {
     /** As {@code deploy/cluster} has it: several JVMs on few cores do better not to optimise themselves, each on its own. */
     private static boolean fewCores() {
         return Runtime.getRuntime().availableProcessors() < 2 * USUAL_NODES;
+    }
+
+    private static boolean hasHugePages() {
+        try {
+            return !Files.readString(Path.of("/sys/kernel/mm/transparent_hugepage/enabled"))
+                    .contains("[never]");
+        } catch (IOException unsupported) {
+            return false;
+        }
     }
 
     private static Path options(String name) {
@@ -71,7 +96,7 @@ public final class BrokerCommand {
                 .normalize();
     }
 
-    private static String classPath() {
+    static String classPath() {
         // Under Surefire the JVM's own class path is a single jar that is deleted with the test run.
         String underTest = System.getProperty("surefire.test.class.path");
         return underTest != null ? underTest : System.getProperty("java.class.path");

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -151,7 +152,7 @@ public final class Chaos implements Callable<Integer> {
         List<FaultKind> kinds = kinds(asked, directory);
         SoakReport told =
                 SoakReport.goOn(report != null ? report : directory.resolve("report"), new SoakIdentity(first, nodes));
-        ClassArchive.make(directory.resolve("classes"));
+        ClassArchive.use(Map.of());
         Path data = directory.resolve("nodes");
         try (ProcessCluster cluster =
                 ProcessCluster.equipped(data, nodes, Round.settings(kinds), Capabilities.equipmentFor(kinds))) {

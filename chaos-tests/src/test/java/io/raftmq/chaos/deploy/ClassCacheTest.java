@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +31,8 @@ class ClassCacheTest {
         Files.writeString(java, """
                 #!/bin/sh
                 echo "$*"
+                case $* in *PrintFlagsFinal*) printf 'size MaxRAM = %s\\nsize MaxHeapSize = 536870912\\n' 8589934592 ;; esac
+                case $* in *Main\\ server\\ stay) read -r _ ;; esac
                 for last; do :; done
                 case $last in -XX:SharedArchiveFile=*) echo classes >"${last#*=}" ;; esac
                 """);
@@ -84,6 +88,56 @@ class ClassCacheTest {
         environment.put(
                 "RAFTMQ_CLASS_CACHE", home.resolve("lib/client.jar/cache").toString());
         assertThat(run("topic", "list")).doesNotContain(ARCHIVE).hasLineCount(1).endsWith("RaftMqCli topic list\n");
+        assertThat(run("server")).doesNotContain(ARCHIVE).hasLineCount(1);
+        assertThat(Script.run(environment, "class-cache").exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void aNodeThatKeepsRunningGetsAnArchiveForItsNextStart() throws Exception {
+        Path sleep = Files.writeString(home.resolve("bin/sleep"), "#!/bin/sh\n");
+        assertThat(sleep.toFile().setExecutable(true)).isTrue();
+        ProcessBuilder builder =
+                new ProcessBuilder(Script.DEPLOY.resolve("raftmq").toString(), "server", "stay");
+        builder.environment().putAll(environment);
+        builder.environment().put("PATH", sleep.getParent() + ":" + System.getenv("PATH"));
+        Process node = builder.start();
+        try {
+            assertThat(node.inputReader().readLine()).doesNotContain(ARCHIVE);
+            while (!run("recover").contains(ARCHIVE)) {
+                Thread.sleep(100);
+            }
+            awaitBuild();
+        } finally {
+            node.destroyForcibly();
+        }
+        for (String verb : List.of("server", "standalone", "topic")) {
+            assertThat(run(verb)).contains(ARCHIVE).hasLineCount(1);
+        }
+    }
+
+    @Test
+    void aNodeIgnoresAnArchiveThatIsTruncatedStaleOrUnwanted() throws Exception {
+        Files.writeString(build(), "c");
+        assertThat(run("server")).doesNotContain(ARCHIVE).hasLineCount(1);
+        for (String changed : List.of("lib/client.jar", "bin/java")) {
+            build();
+            Files.setLastModifiedTime(home.resolve(changed), FileTime.fromMillis(0));
+            assertThat(run("server")).doesNotContain(ARCHIVE).hasLineCount(1);
+        }
+        Path archive = build();
+        assertThat(archive.getParent().toFile().list()).hasSize(1);
+        environment.put("RAFTMQ_JVM_OPTS", "-Xshare:off");
+        assertThat(run("server")).doesNotContain(ARCHIVE);
+        environment.put("RAFTMQ_JVM_OPTS", "-Xmx1g");
+        assertThat(run("server")).contains(ARCHIVE + archive);
+        environment.put("RAFTMQ_CLASS_CACHE", "off");
+        assertThat(run("server")).doesNotContain(ARCHIVE);
+    }
+
+    private Path build() throws Exception {
+        Script build = Script.run(environment, "class-cache");
+        assertThat(build.exitCode()).as(build.output()).isZero();
+        return Path.of(build.output().lines().findFirst().orElseThrow());
     }
 
     @Test

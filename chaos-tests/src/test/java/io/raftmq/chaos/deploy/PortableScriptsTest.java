@@ -32,7 +32,17 @@ class PortableScriptsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"raftmq", "cluster", "quickstart", "lib/common.sh", "lib/nodes.sh", "lib/sizing.sh"})
+    @ValueSource(
+            strings = {
+                "raftmq",
+                "cluster",
+                "quickstart",
+                "lib/common.sh",
+                "lib/nodes.sh",
+                "lib/sizing.sh",
+                "class-cache",
+                "lib/class-cache.sh"
+            })
     void aScriptUsesNoneOfThem(String script) throws IOException {
         List<String> code = Files.readAllLines(Script.DEPLOY.resolve(script)).stream()
                 .filter(line -> !line.strip().startsWith("#"))

@@ -27,7 +27,7 @@ class ScriptBuildTest {
     @BeforeEach
     void copyDeployBesideAPom() throws IOException {
         Files.createDirectories(project.resolve("deploy/lib"));
-        for (String file : List.of("raftmq", "lib/common.sh", "lib/sizing.sh", "pom.xml")) {
+        for (String file : List.of("raftmq", "lib/common.sh", "lib/sizing.sh", "lib/class-cache.sh", "pom.xml")) {
             Files.copy(
                     Script.DEPLOY.resolve(file),
                     project.resolve("deploy").resolve(file),

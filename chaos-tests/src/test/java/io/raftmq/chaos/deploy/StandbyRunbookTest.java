@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs every command of docs/operations/standby-site.md, in the page's order, with one node in each site. */
 @Tag("cluster")
+@Tag("realtime")
 class StandbyRunbookTest {
     @TempDir
     Path dir;
@@ -43,12 +44,10 @@ class StandbyRunbookTest {
                         .replace(" 1 2 3", " 1")
                         .replace("/var/lib/raftmq", dir.resolve("cluster/n1").toString()))
                 .forEach(page::add);
-        environment = Map.of(
-                "RAFTMQ_LIB", ClassPathJar.in(dir.resolve("lib")).toString(),
-                "RAFTMQ_NO_BUILD", "1",
-                "RAFTMQ_CLASS_CACHE", "off",
-                "RAFTMQ_START_SECONDS", "180",
-                "RAFTMQ_CLUSTER_DIR", dir.resolve("cluster").toString());
+        environment = new HashMap<>(ClassPathJar.environment(dir.resolve("lib")));
+        environment.put("RAFTMQ_JVM_OPTS", "-ea:io.raftmq... -XX:TieredStopAtLevel=1");
+        environment.put("RAFTMQ_START_SECONDS", "180");
+        environment.put("RAFTMQ_CLUSTER_DIR", dir.resolve("cluster").toString());
     }
 
     @AfterEach
@@ -61,6 +60,8 @@ class StandbyRunbookTest {
     void theSitesSwitchAndTheStandbySurvivesADisaster() throws Exception {
         assertThat(script(page.remove())).contains("Nodes of site a: 1; of site b: 2");
         cli(page.remove()).ok();
+        assertThat(script("deploy/cluster rolling-restart --warm-up 0"))
+                .containsSubsequence("Node 1 has restarted.", "Node 2 has restarted.");
         send("first");
         awaitCopied();
         assertThat(cli(page.remove()).ok()).containsPattern("b +standby +2");

@@ -34,7 +34,7 @@ final class LocalPods implements AutoCloseable {
 
     private final Shell kubectl;
     private final Path hosts;
-    private final Path lib;
+    private final Map<String, String> jars;
     private final List<Shell.Running> started = new ArrayList<>();
 
     record Pod(JsonNode container, String address, Shell shell, Shell.Running process) {
@@ -66,7 +66,7 @@ final class LocalPods implements AutoCloseable {
     LocalPods(Shell kubectl, String hostsFile) throws IOException {
         this.kubectl = kubectl;
         hosts = Files.writeString(kubectl.directory().resolve("hosts"), hostsFile);
-        lib = ClassPathJar.in(kubectl.directory().resolve("lib"));
+        jars = ClassPathJar.environment(kubectl.directory().resolve("lib"));
     }
 
     /** Starts the first pod whose name has this prefix, once a controller has created it. */
@@ -116,15 +116,13 @@ final class LocalPods implements AutoCloseable {
         environment.put("PATH", DEPLOY + File.pathSeparator + System.getenv("PATH"));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("RAFTMQ_COMMAND", DEPLOY.resolve("raftmq").toString());
-        environment.put("RAFTMQ_LIB", lib.toString());
-        environment.put("RAFTMQ_NO_BUILD", "1");
         environment.put("RAFTMQ_DISK_TRIM_PERCENT", "99");
         environment.put("RAFTMQ_DISK_REFUSE_PERCENT", "100");
-        environment.put("RAFTMQ_CLASS_CACHE", "off"); // each run has a new class path, and would build it again
+        environment.putAll(jars);
         environment.put(
                 "JAVA_TOOL_OPTIONS",
-                "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + hosts + " -Djava.io.tmpdir=" + root.resolve("tmp")
-                        + " -Dlogback.configurationFile=logback.xml");
+                "-ea:io.raftmq... -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + hosts + " -Djava.io.tmpdir="
+                        + root.resolve("tmp") + " -Dlogback.configurationFile=logback.xml");
         Shell shell = new Shell(root, environment);
         Shell.Running process = shell.start(command);
         started.add(process);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.ProcessCluster;
+import io.raftmq.chaos.cluster.SharedClassArchive;
 import io.raftmq.chaos.fault.Fault;
 import io.raftmq.chaos.history.History;
 import io.raftmq.chaos.workload.Judgement;
@@ -16,12 +17,14 @@ import java.time.Duration;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A leader is taken away under load, twice, by each fault: the others go on, and nothing is lost, doubled or moved. */
+@ExtendWith(SharedClassArchive.class)
 class FailoverIT {
     private static final int PARTITIONS = 4;
     private static final int ROUNDS = 2;

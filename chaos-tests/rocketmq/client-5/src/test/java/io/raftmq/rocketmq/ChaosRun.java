@@ -36,7 +36,10 @@ public record ChaosRun(String workload, Class<?> clients, List<String> kinds) {
                 .redirectErrorStream(true);
         builder.environment().put("RAFTMQ_NO_BUILD", "yes");
         String loops = Broker.FORCED_LOOPS == null ? "" : " -Dchaos.loops=" + Broker.FORCED_LOOPS;
-        builder.environment().put("RAFTMQ_JVM_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + directory + loops);
+        builder.environment()
+                .put(
+                        "RAFTMQ_JVM_OPTS",
+                        "-ea:io.raftmq... -XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + directory + loops);
         builder.environment()
                 .put("RAFTMQ_ROCKETMQ_CLIENTS", writeClientArguments(directory).toString());
 
