@@ -157,6 +157,7 @@
           </excludes>
           <systemPropertyVariables>
             <raftmq.deploy>${project.basedir}/../deploy</raftmq.deploy>
+            <chaos.idle.millis>1000</chaos.idle.millis>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -236,7 +237,7 @@
     </profile>
     <profile>
       <!-- The whole of the suite's schedules on real processes. A run that was cut goes on where it was (docs/testing.md):
-           mvn -Psoak -pl chaos-tests -am verify -Dit.test='SemanticsIT,MembershipIT' -Dchaos.report=DIR -->
+           mvn -Psoak -pl chaos-tests -am verify -Dit.test=SemanticsIT -Dchaos.report=DIR -->
       <id>soak</id>
       <properties>
         <test.jvm.seconds>172800</test.jvm.seconds>
@@ -252,6 +253,8 @@
               <systemPropertyVariables>
                 <chaos.resume>true</chaos.resume>
                 <chaos.report>${chaos.report}</chaos.report>
+                <chaos.idle.millis>0</chaos.idle.millis>
+                <chaos.pace>20</chaos.pace>
                 <chaos.faults>1200</chaos.faults>
                 <chaos.minutes>1440</chaos.minutes>
                 <chaos.membership.faults>300</chaos.membership.faults>
@@ -262,6 +265,8 @@
                 <chaos.lifecycle.minutes>120</chaos.lifecycle.minutes>
                 <chaos.tier.faults>60</chaos.tier.faults>
                 <chaos.tier.workloads>transaction,timer,retry,group,stream,lane</chaos.tier.workloads>
+                <chaos.tier.pace>12</chaos.tier.pace>
+                <chaos.replication.mib>96</chaos.replication.mib>
                 <chaos.power.faults>20</chaos.power.faults>
                 <chaos.disks.faults>10</chaos.disks.faults>
               </systemPropertyVariables>

@@ -37,7 +37,7 @@ public final class ClusterLayout {
         if (size < 1 || size > MAX_NODES) {
             throw new IllegalArgumentException("a local cluster has 1 to " + MAX_NODES + " nodes, not " + size);
         }
-        this.settings = Map.copyOf(settings);
+        this.settings = new ConcurrentHashMap<>(settings);
         for (int id = 1; id <= size; id++) {
             Path home = directory.resolve("n" + id);
             nodes.add(
@@ -75,6 +75,11 @@ public final class ClusterLayout {
     /** Puts the node into a site, from its next start. */
     void assignSite(int node, String site) {
         sites.put(node, site);
+    }
+
+    /** Adds or replaces settings, from each node's next start. */
+    public void configure(Map<String, String> changed) {
+        settings.putAll(changed);
     }
 
     void serveRocketMq() {

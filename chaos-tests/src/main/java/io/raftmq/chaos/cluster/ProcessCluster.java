@@ -5,6 +5,9 @@ import io.raftmq.chaos.machine.FileSystem;
 import io.raftmq.chaos.machine.NodeDisk;
 import io.raftmq.chaos.network.Network;
 import io.raftmq.chaos.network.SocketOwners;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,9 +20,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster whose processes are children of this JVM, started from its own class path; for tests. */
+/** A cluster whose processes are children of this JVM; for tests. */
 public final class ProcessCluster implements Cluster {
     private static final Duration READY = Duration.ofMinutes(2);
     private static final Duration STOP = Duration.ofSeconds(20);
@@ -167,7 +172,7 @@ public final class ProcessCluster implements Cluster {
 
     /** Returns when the node serves. One whose files were damaged, and that has ended of it, is begun anew. */
     public void awaitReady(int node) {
-        Deadline.await(
+        Pace.await(
                 READY,
                 () -> {
                     if (!process(node).alive() && !begunAnew(node)) {
@@ -251,11 +256,19 @@ public final class ProcessCluster implements Cluster {
 
     @Override
     public void stop() {
+        // A frozen process does not see SIGTERM until it goes on.
+        end(process -> {
+            if (process.alive()) {
+                process.resume();
+            }
+            process.stop(STOP);
+        });
+    }
+
+    private void end(Consumer<BrokerProcess> how) {
         // A process that waits for its disk cannot even be killed.
         disks.values().forEach(NodeDisk::thaw);
-        // A frozen process does not see SIGTERM until it goes on.
-        processes.values().stream().filter(BrokerProcess::alive).forEach(BrokerProcess::resume);
-        processes.values().parallelStream().forEach(process -> process.stop(STOP));
+        processes.values().parallelStream().forEach(how);
         clocks.keySet().stream()
                 .map(processes::get)
                 .filter(Objects::nonNull)
@@ -263,17 +276,34 @@ public final class ProcessCluster implements Cluster {
         processes.clear();
     }
 
-    /** May be called again, and by several threads: who comes second waits for the first. */
+    /** Kills the nodes. May be called again, and by several threads: who comes second waits for the first. */
     @Override
     public synchronized void close() {
         closed = true;
         try {
-            stop();
+            end(BrokerProcess::kill);
             if (network != null) {
                 network.close();
             }
         } finally {
             closeDisks();
+        }
+        layout.nodes().forEach(ProcessCluster::requireNoViolatedInvariant);
+    }
+
+    /** A node exits after a violation, but a fault that restarts the node could hide that. */
+    private static void requireNoViolatedInvariant(NodeLayout node) {
+        if (!Files.exists(node.log())) {
+            return;
+        }
+        try (Stream<String> lines = Files.lines(node.log(), StandardCharsets.ISO_8859_1)) {
+            lines.filter(line -> line.contains("state invariant violated"))
+                    .findFirst()
+                    .ifPresent(line -> {
+                        throw new ClusterException(node.log() + ": " + line);
+                    });
+        } catch (IOException e) {
+            throw new ClusterException("cannot read " + node.log(), e);
         }
     }
 

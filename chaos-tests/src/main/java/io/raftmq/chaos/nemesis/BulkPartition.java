@@ -2,14 +2,17 @@ package io.raftmq.chaos.nemesis;
 
 import io.raftmq.chaos.cluster.NodeReplicas;
 import io.raftmq.chaos.cluster.NodeReplicas.Replica;
+import io.raftmq.client.SettingsChange;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** One partition with a large log, as faults see and steer it. Who leads is asked of the nodes: the metadata learns it later. */
@@ -94,6 +97,18 @@ final class BulkPartition {
         nodes.await("the move of " + group + " to " + voters + " is accepted", () -> operator.move(where, voters));
     }
 
+    /** Makes the current leader copy so slowly that a kill meets the copy on a slow machine too. Returns what undoes that. */
+    Runnable slowCopies() {
+        String rate = "partition.copy.bytes-per-second";
+        int leader = leader();
+        alter(SettingsChange.setting(Map.of(rate, "1MiB")).onNode(leader));
+        return () -> alter(SettingsChange.unsetting(Set.of(rate)).onNode(leader));
+    }
+
+    private void alter(SettingsChange change) {
+        nodes.await(change + " is accepted", () -> operator.alter(change));
+    }
+
     void awaitPlaced(List<Integer> voters) {
         nodes.await(group + " has moved to " + voters, () -> operator.placed(where, Set.copyOf(voters)));
     }
@@ -127,8 +142,13 @@ final class BulkPartition {
     /** The same, as soon as a replica that copies the log or catches up has applied more than it had. */
     FaultLog.Entry killLeaderDuringCopy(int to, long had) {
         long end = applied(leader());
-        nodes.await("node " + to + " receives entries of " + group, () -> applied(to) > had);
-        return killLeader("when node " + to + " had applied " + applied(to) + " of at least " + end + " entries");
+        AtomicLong seen = new AtomicLong();
+        nodes.await("node " + to + " runs " + group, () -> seen.updateAndGet(last -> applied(to)) >= 0);
+        // A wait of its own, so that the workloads return to their full pace.
+        nodes.await(
+                "node " + to + " receives entries of " + group,
+                () -> seen.get() > had || seen.updateAndGet(last -> applied(to)) > had);
+        return killLeader("when node " + to + " had applied " + seen + " of at least " + end + " entries");
     }
 
     private Optional<Replica> replica(int node) {

@@ -27,10 +27,13 @@ final class MoveFaults {
                     FaultKind.MOVE_BACK, partition, partition.voters(), trips.isEmpty() ? leaving : 1, random));
         }
         Trip first = trips.get(0);
+        Collections.reverse(trips); // its copies begin last, just before the kills
+        Runnable restoreRate = first.partition.slowCopies();
         trips.forEach(Trip::leave);
         FaultLog.Entry kill = first.partition.killLeaderDuringCopy(first.newcomers.get(0), 0);
         nodes.awaitServed();
         revive(kill);
+        restoreRate.run();
         trips.forEach(Trip::awaitErased);
         trips.forEach(Trip::comeBack);
         kill = first.partition.killLeaderDuringCopy(first.leavers.get(0), 0);

@@ -1,9 +1,9 @@
 package io.raftmq.chaos.nemesis;
 
 import io.raftmq.chaos.cluster.ClusterException;
-import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.Health;
 import io.raftmq.chaos.cluster.NodeReplicas;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.cluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -21,8 +20,6 @@ import java.util.stream.IntStream;
 final class Nodes {
     /** For what the liveness checker does not cover, such as a move that never ends. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
-
-    private static final long POLL_NANOS = 50_000_000;
 
     private final ProcessCluster cluster;
     private final Traffic traffic;
@@ -101,7 +98,7 @@ final class Nodes {
 
     /** Throws when a node ends by itself, liveness is violated, or the condition does not come to hold. */
     void await(String what, BooleanSupplier condition) {
-        Deadline.await(
+        Pace.await(
                 PATIENCE,
                 () -> {
                     if (condition.getAsBoolean()) {
@@ -109,7 +106,6 @@ final class Nodes {
                     }
                     up().forEach(this::requireRunning);
                     traffic.requireLiveness();
-                    LockSupport.parkNanos(POLL_NANOS);
                     return false;
                 },
                 () -> what);

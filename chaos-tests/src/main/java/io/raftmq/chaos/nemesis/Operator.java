@@ -3,6 +3,7 @@ package io.raftmq.chaos.nemesis;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RaftMqException;
+import io.raftmq.client.SettingsChange;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
 import java.util.HashMap;
@@ -80,6 +81,11 @@ final class Operator {
     /** Whether it was accepted that the node is to lead; only a voter that has caught up may. */
     boolean handOver(TopicPartition where, int to) {
         return accepted(() -> client.admin().transferLeader(where, to));
+    }
+
+    /** Whether the change was accepted. */
+    boolean alter(SettingsChange change) {
+        return accepted(() -> client.admin().alterSettings(change));
     }
 
     /** Whether the move was accepted. */

@@ -5,9 +5,6 @@ import java.util.Random;
 
 /** Nodes that stay down while the others must serve: until their replicas lag far behind, or for good. */
 final class OutageFaults {
-    /** Four times what a follower holds in memory. */
-    private static final int LAG_MIB = 64;
-
     private final Nodes nodes;
     private final Operator operator;
     private final Traffic traffic;
@@ -82,8 +79,8 @@ final class OutageFaults {
 
     private FaultLog.Entry fallBehind(FaultKind kind, BulkPartition partition, int follower) {
         FaultLog.Entry fault = log.begin(kind, List.of(follower)).prove(nodes.kill(follower));
-        int missed = traffic.append(partition.number(), LAG_MIB);
-        return fault.prove(missed == LAG_MIB, "it missed " + missed + " MiB of " + partition.group());
+        int missed = traffic.append(partition.number(), traffic.lagMib());
+        return fault.prove(missed == traffic.lagMib(), "it missed " + missed + " MiB of " + partition.group());
     }
 
     private void serveWithout(FaultLog.Entry kill) {

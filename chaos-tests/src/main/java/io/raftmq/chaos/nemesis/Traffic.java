@@ -15,6 +15,9 @@ public interface Traffic {
     /** The topic with the large logs. */
     String topic();
 
+    /** The MiB that a lagging follower is to miss: more than a replica holds in memory. */
+    int lagMib();
+
     /** Sends so many MiB to a partition of it; returns how many were acknowledged. */
     int append(int partition, int mebibytes);
 

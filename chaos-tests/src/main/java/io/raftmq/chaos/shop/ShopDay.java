@@ -6,4 +6,4 @@ package io.raftmq.chaos.shop;
  * @param kills of leaders, and as many of services
  * @param perSecond checkouts
  */
-record ShopDay(long seed, int orders, int kills, int perSecond) {}
+public record ShopDay(long seed, int orders, int kills, int perSecond) {}

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** A shop's day on a started cluster, from its opening to the audit. */
-final class ShopScenario {
+public final class ShopScenario {
     /** By far longer than anything in the shop takes, besides the checkouts. */
     private static final Duration PATIENCE = Duration.ofMinutes(4);
 
@@ -29,7 +29,7 @@ final class ShopScenario {
     private final Console console;
 
     /** @param directory of the services' books and logs */
-    ShopScenario(Cluster cluster, Path directory, ShopDay day, Console console) {
+    public ShopScenario(Cluster cluster, Path directory, ShopDay day, Console console) {
         this.cluster = cluster;
         this.directory = directory;
         this.day = day;
@@ -38,7 +38,7 @@ final class ShopScenario {
     }
 
     /** Runs, and answers what the books say in the end. */
-    Audit run() throws Exception {
+    public Audit run() throws Exception {
         String disturbed;
         List<String> settings =
                 List.of(Long.toString(day.seed()), Integer.toString(day.orders()), Integer.toString(day.perSecond()));

@@ -64,6 +64,11 @@ final class BulkTraffic implements Traffic {
     }
 
     @Override
+    public int lagMib() {
+        return BulkWorkload.lagMib();
+    }
+
+    @Override
     public String topic() {
         return bulk.topics().get(0);
     }

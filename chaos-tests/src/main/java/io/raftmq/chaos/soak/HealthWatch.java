@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
  */
 final class HealthWatch implements AutoCloseable {
     private static final long SAMPLE_MILLIS = 500;
-    private static final long METRICS_MILLIS = 1_000;
+    private static final long METRICS_MILLIS = 2_500; // twice between two comparisons of the states
     private static final String MISMATCHES = "raftmq_state_mismatches_total";
     /** Runnable threads per core up to which the machine counts as running at full speed; the run itself causes that many. */
     private static final int USUAL_LOAD = 3;

@@ -20,13 +20,12 @@ import java.util.function.Consumer;
 /** The replication faults of one round, with the cluster's health recorded throughout. */
 final class ReplicationStrikes implements AutoCloseable {
     /**
-     * Segments are sealed soon, a copy takes seconds on any machine, states are compared often, departed replicas are erased at
+     * Segments are sealed soon, states are compared often, departed replicas are erased at
      * once, and quarantined ones rebuilt after they were seen. The scrub keeps its long interval, so corruption stays unseen.
      */
     static final Map<String, String> SETTINGS = Map.of(
             "log.segment.bytes", "16MiB",
             "log.spare.bytes", "64MiB",
-            "partition.copy.bytes-per-second", "64MiB",
             "state.check.interval", "5s",
             "partition.keep-departed", "0s",
             "partition.rebuild-after", "10s");

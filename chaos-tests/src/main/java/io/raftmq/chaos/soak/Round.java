@@ -4,6 +4,7 @@ import io.raftmq.chaos.checker.Findings;
 import io.raftmq.chaos.checker.RestChecker;
 import io.raftmq.chaos.cluster.ClusterException;
 import io.raftmq.chaos.cluster.Deadline;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.chaos.history.Event;
 import io.raftmq.chaos.history.Event.Restless;
@@ -69,6 +70,8 @@ public final class Round {
                 "disk.refuse.percent", "100"));
         if (faults.stream().anyMatch(FaultKind::isReplication)) {
             settings.putAll(ReplicationStrikes.SETTINGS);
+            // A copy takes at least a second and a half on any machine.
+            settings.put("partition.copy.bytes-per-second", BulkWorkload.preloadMib() * 2 / 3 + "MiB");
         }
         return settings;
     }
@@ -109,7 +112,7 @@ public final class Round {
     }
 
     private RoundReport runBasic(RaftMqClient operator) {
-        workloads.forEach(Workload::start);
+        startWorkloads();
         List<Blow> blows = strike(operator);
         comeToRest();
         return judge(blows, new Findings());
@@ -118,7 +121,7 @@ public final class Round {
     private RoundReport runReplication(Site site, RaftMqClient operator) {
         BulkWorkload bulk = new BulkWorkload(site);
         workloads.add(0, bulk);
-        workloads.forEach(Workload::start);
+        startWorkloads();
         progress.accept("the large logs are loaded");
         try (ReplicationStrikes strikes = new ReplicationStrikes(cluster, operator, bulk, workloads, faults)) {
             try {
@@ -132,6 +135,12 @@ public final class Round {
             Findings findings = strikes.judge();
             progress.accept("liveness and replicas: " + findings);
             return judge(strikes.blows(), findings);
+        }
+    }
+
+    private void startWorkloads() {
+        try (Pace.Wait wait = Pace.waiting()) {
+            workloads.forEach(Workload::start);
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftmq.chaos.workload;
 
 import io.raftmq.chaos.checker.Findings;
 import io.raftmq.chaos.checker.RestChecker;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.history.Stamp;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
@@ -24,12 +24,18 @@ import java.util.stream.IntStream;
  * small messages of its own, so that a partition that stalls holds up no other. All are in the history and judged alike.
  */
 public final class BulkWorkload extends OneTopicWorkload {
+    /** System property: the MiB with which each partition begins. The lag and the copy rate scale with it. */
+    public static final String PRELOAD_PROPERTY = "chaos.replication.mib";
+
     /** The size of a large message's body. */
     public static final int BODY_BYTES = 256 << 10;
 
     private static final int MESSAGES_PER_MIB = (1 << 20) / BODY_BYTES;
-    private static final int PRELOAD_MIB = 96;
     private static final int LARGE_IN_FLIGHT = 16;
+
+    /** Keeps entries small. The copy rate does not limit a replicator's first window, which could hold a whole log of large ones. */
+    private static final int PRELOAD_IN_FLIGHT = 2;
+
     private static final int SMALL_IN_FLIGHT = 1_024;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -49,6 +55,15 @@ public final class BulkWorkload extends OneTopicWorkload {
                 IntStream.range(0, Site.PARTITIONS).mapToObj(Partition::new).toList();
     }
 
+    public static int preloadMib() {
+        return Integer.getInteger(PRELOAD_PROPERTY, 96);
+    }
+
+    /** What a lagging follower misses. */
+    public static int lagMib() {
+        return preloadMib() * 2 / 3;
+    }
+
     /** Whether each partition has acknowledged a send that began after that moment. */
     @Override
     public boolean isServedSince(long moment) {
@@ -59,8 +74,8 @@ public final class BulkWorkload extends OneTopicWorkload {
     public void start() {
         createTopic();
         for (Partition partition : partitions) {
-            partition.preloaded = partition.append(PRELOAD_MIB);
-            if (partition.preloaded.size() < PRELOAD_MIB * MESSAGES_PER_MIB) {
+            partition.preloaded = partition.append(preloadMib(), PRELOAD_IN_FLIGHT);
+            if (partition.preloaded.size() < preloadMib() * MESSAGES_PER_MIB) {
                 throw new IllegalStateException("partition " + partition.number + " of " + topic + " accepted only "
                         + partition.preloaded.size() + " preload messages, with no fault injected");
             }
@@ -70,7 +85,7 @@ public final class BulkWorkload extends OneTopicWorkload {
 
     /** Sends so many MiB to a partition, or until a send fails; returns the MiB acknowledged. One caller at a time. */
     public int append(int partition, int mebibytes) {
-        return partitions.get(partition).append(mebibytes).size() / MESSAGES_PER_MIB;
+        return partitions.get(partition).append(mebibytes, LARGE_IN_FLIGHT).size() / MESSAGES_PER_MIB;
     }
 
     /** What a partition was given at the start, in order. */
@@ -140,14 +155,13 @@ public final class BulkWorkload extends OneTopicWorkload {
             Stamp stamp = new Stamp(number, smallSent++);
             var unused = send(stamp, ("message " + stamp).getBytes(StandardCharsets.US_ASCII))
                     .whenComplete((offset, failure) -> smallPermits.release());
-            LockSupport.parkNanos(site.nanosPerStep(Site.PARTITIONS));
+            Pace.pause(site.nanosPerStep(Site.PARTITIONS));
         }
 
-        List<Stored> append(int mebibytes) {
+        List<Stored> append(int mebibytes, int inFlight) {
             List<CompletableFuture<Stored>> sends = new ArrayList<>();
             for (int i = 0; i < mebibytes * MESSAGES_PER_MIB; i++) {
-                if (i >= LARGE_IN_FLIGHT
-                        && sends.get(i - LARGE_IN_FLIGHT).join().offset() < 0) {
+                if (i >= inFlight && sends.get(i - inFlight).join().offset() < 0) {
                     break;
                 }
                 Stamp stamp = new Stamp(Site.PARTITIONS + number, largeSent++);

@@ -3,6 +3,7 @@ package io.raftmq.chaos.workload;
 import io.raftmq.chaos.checker.Findings;
 import io.raftmq.chaos.checker.HolderChecker;
 import io.raftmq.chaos.checker.RestChecker;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.history.ClaimEvent.GivingUp;
 import io.raftmq.chaos.history.ClaimEvent.Granted;
 import io.raftmq.chaos.history.ClaimEvent.Looked;
@@ -105,7 +106,7 @@ public final class ClaimWorkload extends OneTopicWorkload {
             } catch (RaftMqException unanswered) {
                 Failures.breathe();
             }
-            LockSupport.parkNanos(site.nanosPerStep(ACTORS));
+            Pace.pause(site.nanosPerStep(ACTORS));
         }
 
         private void hold(ClaimKey name, int key, long token) {

@@ -1,10 +1,10 @@
 package io.raftmq.chaos.workload;
 
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.history.History;
 import io.raftmq.chaos.history.Stamp;
 import io.raftmq.client.RaftMqException;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 
 /** What a failure says about an operation. */
 final class Failures {
@@ -40,6 +40,6 @@ final class Failures {
 
     /** Waits a moment, so that a step that fails at once does not spin. */
     static void breathe() {
-        LockSupport.parkNanos(BREATH_NANOS);
+        Pace.pause(BREATH_NANOS);
     }
 }

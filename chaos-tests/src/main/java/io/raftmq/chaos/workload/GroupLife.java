@@ -1,6 +1,7 @@
 package io.raftmq.chaos.workload;
 
 import io.raftmq.chaos.checker.LifecycleChecker;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.history.History;
 import io.raftmq.chaos.history.LifecycleEvent.Called;
 import io.raftmq.chaos.history.LifecycleEvent.Closed;
@@ -110,7 +111,7 @@ final class GroupLife {
             if (i >= SLOTS) {
                 changeTopic();
                 send();
-                LockSupport.parkNanos(random.nextInt(100) * 1_000_000L);
+                Pace.pause(random.nextInt(100) * 1_000_000L);
                 ends.remove(0).run();
             }
             ends.add(start(i % SLOTS, endings.get(i)));

@@ -3,6 +3,7 @@ package io.raftmq.chaos.workload;
 import io.raftmq.chaos.checker.Findings;
 import io.raftmq.chaos.checker.LaneChecker;
 import io.raftmq.chaos.checker.RestChecker;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.history.GroupEvent.ListenerBegan;
 import io.raftmq.chaos.history.GroupEvent.ListenerEnded;
 import io.raftmq.chaos.history.Stamp;
@@ -95,7 +96,7 @@ public final class LaneWorkload extends OneTopicWorkload {
             Failures.write(history, stamp, e);
             room.release();
         }
-        LockSupport.parkNanos(site.nanosPerStep(1));
+        Pace.pause(site.nanosPerStep(1));
     }
 
     private ConsumeResult consume(int member, MessageView message) {

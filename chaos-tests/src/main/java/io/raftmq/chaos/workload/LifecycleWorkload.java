@@ -3,12 +3,12 @@ package io.raftmq.chaos.workload;
 import io.raftmq.chaos.checker.Findings;
 import io.raftmq.chaos.checker.LifecycleChecker;
 import io.raftmq.chaos.checker.RestChecker;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.workload.ChangingTopics.Topic;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 /** Consumers of every mode are started, closed, interrupted and killed while topics change: one {@link GroupLife} of each kind at a time. */
 public final class LifecycleWorkload extends OneTopicWorkload {
@@ -27,7 +27,7 @@ public final class LifecycleWorkload extends OneTopicWorkload {
         topics.send(shared, 1);
         sender.add("chaos-lifecycle-sender", () -> {
             topics.send(shared, 1);
-            LockSupport.parkNanos(site.nanosPerStep(Site.PARTITIONS));
+            Pace.pause(site.nanosPerStep(Site.PARTITIONS));
         });
         for (GroupLife.Kind kind : GroupLife.Kind.values()) {
             String name = kind.name().toLowerCase(Locale.ROOT);

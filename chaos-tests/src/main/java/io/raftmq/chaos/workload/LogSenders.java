@@ -1,5 +1,6 @@
 package io.raftmq.chaos.workload;
 
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.history.History;
 import io.raftmq.chaos.history.Stamp;
 import io.raftmq.client.Message;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +112,7 @@ public final class LogSenders implements AutoCloseable {
         void send() {
             room.acquireUninterruptibly();
             sendOne(new Stamp(number, sequences.getAndIncrement(number)));
-            LockSupport.parkNanos(nanosPerSend);
+            Pace.pause(nanosPerSend);
         }
 
         private void sendOne(Stamp stamp) {

@@ -3,13 +3,13 @@ package io.raftmq.chaos.workload;
 import io.raftmq.chaos.checker.EndChecker;
 import io.raftmq.chaos.checker.Findings;
 import io.raftmq.chaos.checker.RestChecker;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.history.Event.EndRead;
 import io.raftmq.client.PullConsumer;
 import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Plain messages, read as they come and once more in the end, and the partitions' ends, which must never be stale. */
@@ -53,7 +53,7 @@ public final class LogWorkload extends OneTopicWorkload {
         atNodes = direct;
         crew.add("chaos-log-direct-ends", () -> {
             direct.ask();
-            LockSupport.parkNanos(BETWEEN_END_READS);
+            Pace.pause(Math.max(BETWEEN_END_READS, site.nanosPerStep(1)));
         });
         Repeats again = new Repeats(client, history);
         repeats = again;
@@ -71,7 +71,7 @@ public final class LogWorkload extends OneTopicWorkload {
         } catch (RaftMqException unanswered) {
             Failures.breathe();
         }
-        LockSupport.parkNanos(BETWEEN_END_READS);
+        Pace.pause(Math.max(BETWEEN_END_READS, site.nanosPerStep(1)));
     }
 
     @Override

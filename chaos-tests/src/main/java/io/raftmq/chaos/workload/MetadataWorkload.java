@@ -3,6 +3,7 @@ package io.raftmq.chaos.workload;
 import io.raftmq.chaos.checker.Findings;
 import io.raftmq.chaos.checker.RegisterChecker;
 import io.raftmq.chaos.checker.RestChecker;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.history.RegisterEvent;
 import io.raftmq.chaos.history.RegisterEvent.Act;
 import io.raftmq.chaos.history.RegisterEvent.Outcome;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -112,7 +112,7 @@ public final class MetadataWorkload extends OneTopicWorkload {
             } catch (RaftMqException unanswered) {
                 Failures.breathe();
             }
-            LockSupport.parkNanos(site.nanosPerStep(ACTORS));
+            Pace.pause(site.nanosPerStep(ACTORS));
         }
 
         private void atGroup(int key) {

@@ -3,6 +3,7 @@ package io.raftmq.chaos.workload;
 import io.raftmq.chaos.checker.Findings;
 import io.raftmq.chaos.checker.RestChecker;
 import io.raftmq.chaos.checker.TimerChecker;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.history.Stamp;
 import io.raftmq.chaos.history.TimerEvent.Armed;
 import io.raftmq.chaos.history.TimerEvent.CancelAnswered;
@@ -21,7 +22,6 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +86,7 @@ public final class TimerWorkload extends OneTopicWorkload {
             sent(stamp, due, false, null, e);
             room.release();
         }
-        LockSupport.parkNanos(site.nanosPerStep(1));
+        Pace.pause(site.nanosPerStep(1));
     }
 
     private void sent(

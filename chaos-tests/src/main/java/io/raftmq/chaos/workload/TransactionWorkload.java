@@ -3,6 +3,7 @@ package io.raftmq.chaos.workload;
 import io.raftmq.chaos.checker.DecisionChecker;
 import io.raftmq.chaos.checker.Findings;
 import io.raftmq.chaos.checker.RestChecker;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.history.Stamp;
 import io.raftmq.chaos.history.TransactionEvent.DecisionRefused;
 import io.raftmq.chaos.history.TransactionEvent.HalfStored;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +112,7 @@ public final class TransactionWorkload extends OneTopicWorkload {
                     .toList();
             next += count;
             run(stamps, fate);
-            LockSupport.parkNanos(count * site.nanosPerStep(PRODUCERS));
+            Pace.pause(count * site.nanosPerStep(PRODUCERS));
         }
 
         private void run(List<Stamp> stamps, Fate fate) {

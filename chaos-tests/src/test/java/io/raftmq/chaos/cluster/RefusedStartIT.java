@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -33,28 +34,6 @@ class RefusedStartIT {
     }
 
     @Test
-    void aDataDirectoryInUseByAnotherProcess() {
-        try (ProcessCluster running = ProcessCluster.of(directory.resolve("owner"), 1)) {
-            running.start();
-            ClusterLayout other = layout(
-                    "other", Map.of("data.dir", running.layout().node(1).data().toString()));
-            assertThat(refusal(other)).containsIgnoringCase("in use");
-            awaitReady(running);
-        }
-    }
-
-    @Test
-    void aDataDirectoryOfAnotherNode() {
-        ProcessCluster owner = ProcessCluster.of(directory.resolve("owner"), 1);
-        owner.start();
-        owner.stop();
-        String data = owner.layout().node(1).data().toString();
-        assertThat(refusal(layout("foreign", Map.of("data.dir", data, "node.id", "2"))))
-                .contains("node 1")
-                .contains("node 2");
-    }
-
-    @Test
     void anUnknownKey() {
         assertThat(refusal(layout("unknown", Map.of("log.segment.bites", "64MiB"))))
                 .contains("log.segment.bites")
@@ -68,7 +47,7 @@ class RefusedStartIT {
     }
 
     @Test
-    void twoNodesWithOneId() {
+    void theIdOrTheDataDirectoryOfAnotherNode() {
         try (ProcessCluster cluster = ProcessCluster.of(directory.resolve("three"), 3)) {
             cluster.start();
             // As somebody would who sets up a fourth node and forgets to change its number.
@@ -76,6 +55,15 @@ class RefusedStartIT {
                     directory.resolve("twin"), 1, FreePorts.base(), Map.of("cluster.initial", others(cluster)));
             assertThat(refusal(twin)).containsIgnoringCase("node 1");
             awaitReady(cluster);
+
+            String data = cluster.layout().node(1).data().toString();
+            assertThat(refusal(layout("other", Map.of("data.dir", data)))).containsIgnoringCase("in use");
+            awaitReady(cluster);
+
+            cluster.killAtOnce(List.of(1, 2, 3));
+            assertThat(refusal(layout("foreign", Map.of("data.dir", data, "node.id", "2"))))
+                    .contains("node 1")
+                    .contains("node 2");
         }
     }
 

@@ -106,9 +106,17 @@ public final class Browser implements AutoCloseable {
         use(selector, WebElement::click);
     }
 
-    /** Clicks without the mouse, which would miss if a refresh or a dialog's growing command line moved the element just then. */
+    /** Clicks an uncovered element by script. The mouse would miss if a refresh or a dialog's growing command line moved the element just then. */
     public void press(String selector) {
-        use(selector, element -> run("arguments[0].click()", element));
+        use(selector, element -> run("""
+                const target = arguments[0];
+                target.scrollIntoView({block: 'center', inline: 'center', behavior: 'instant'});
+                const box = target.getClientRects()[0];
+                if (!target.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2))) {
+                  throw new Error('covered');
+                }
+                target.click();
+                """, element));
     }
 
     /** Replaces the field's content. */
@@ -172,7 +180,7 @@ public final class Browser implements AutoCloseable {
 
     /** Waits for the page's script too, which handles the clicks. */
     private void use(String selector, Consumer<WebElement> action) {
-        await(selector + " exists", () -> {
+        await(selector + " exists and is not covered", () -> {
             WebElement element = driver.findElement(By.cssSelector(selector));
             if (!"complete".equals(run("return document.readyState"))) {
                 return false;

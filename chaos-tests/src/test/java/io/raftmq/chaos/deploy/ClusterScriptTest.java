@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code deploy/cluster} where it needs no node: words, files, and whose processes it dares to touch. */
 @Tag("cluster")
+@Tag("realtime")
 class ClusterScriptTest {
     @TempDir
     private Path directory;

@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code deploy/bench/compare} with a script in the place of Java. */
 @Tag("cluster")
+@Tag("realtime")
+@Tag("release")
 class CompareScriptTest {
     /**
      * A load generator with a server of its own, as the pipe has. It takes a while to end, and leaves files that say

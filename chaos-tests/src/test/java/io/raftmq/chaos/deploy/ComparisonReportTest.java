@@ -14,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The report of {@code deploy/bench/compare}, which the README quotes: it must not call reached what was not seen to be. */
 @Tag("cluster")
+@Tag("realtime")
+@Tag("release")
 class ComparisonReportTest {
     private static final String FEW = "1 KiB, 8 partitions, 256 in flight";
     private static final String AGAINST_PEERS = "| 256 in flight: rate against the best peer's | at least 4.00 | ";

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The benchmark's workloads for RocketMQ's clients, against topics in memory. */
 @Tag("cluster")
+@Tag("realtime")
+@Tag("release")
 class GatewayWorkloadsTest {
     @TempDir
     static Path classes;

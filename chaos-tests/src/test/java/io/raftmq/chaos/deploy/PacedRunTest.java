@@ -10,6 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a paced run of {@code deploy/bench} counts: a message that went missing is in no percentile, so it must be in a count. */
 @Tag("cluster")
+@Tag("realtime")
+@Tag("release")
 class PacedRunTest {
     private static final String HUNDRED_MESSAGES =
             "peers.Bench peers.FaultyDriver mode=paced rate=100 secs=1 warmSecs=1 drainSecs=0 ";

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy of {@code deploy} without sources: the suite's scripts find their jar, and the server does not see it. */
 @Tag("cluster")
+@Tag("realtime")
 class SuiteScriptsTest {
     private static final Map<String, String> JAVA = Map.of("JAVA_HOME", System.getProperty("java.home"));
 

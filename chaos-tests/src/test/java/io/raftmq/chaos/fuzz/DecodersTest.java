@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * N inputs for each, {@code -Dchaos.seed=S} others; {@code mvn -Pfuzz} lets Jazzer look for them by coverage.
  */
 @Tag("cluster")
+@Tag("realtime")
 final class DecodersTest {
     private static final long SEED = Long.getLong("chaos.seed", 1);
 

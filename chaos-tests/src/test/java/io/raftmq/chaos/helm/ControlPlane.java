@@ -31,14 +31,15 @@ final class ControlPlane implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Skips the test if a program is missing. */
-    void start() throws Exception {
-        for (String program : PROGRAMS) {
-            assumeTrue(
-                    Arrays.stream(PATH.split(File.pathSeparator))
-                            .anyMatch(place -> Files.isExecutable(Path.of(place, program))),
-                    program + " is missing: run .ci/install-tools kubernetes");
-        }
+    private static void assumeInstalled(String program) {
+        assumeTrue(
+                Arrays.stream(PATH.split(File.pathSeparator))
+                        .anyMatch(place -> Files.isExecutable(Path.of(place, program))),
+                program + " is missing: run .ci/install-tools kubernetes");
+    }
+
+    private void start() throws Exception {
+        PROGRAMS.forEach(ControlPlane::assumeInstalled);
         KeyPairGenerator keys = KeyPairGenerator.getInstance("RSA");
         keys.initialize(2048);
         Files.writeString(
@@ -69,11 +70,20 @@ final class ControlPlane implements AutoCloseable {
                 + " --leader-elect=false --controllers=statefulset,job,disruption,pvc-protection"));
     }
 
-    /** A shell in a new namespace that enforces the restricted Pod Security Standard. */
-    Shell namespace(String name) throws Exception {
+    /** A shell for rendering the chart, which needs no server. */
+    Shell offline(String name) throws IOException {
+        assumeInstalled("helm");
         Path home = Files.createDirectory(directory.resolve(name));
         Files.createSymbolicLink(home.resolve("deploy"), Shell.REPOSITORY.resolve("deploy"));
-        Shell shell = shell(name, home);
+        return new Shell(home, Map.of("PATH", PATH, "HOME", home.toString()));
+    }
+
+    /** A shell in a new namespace that enforces the restricted Pod Security Standard. The first call starts the servers. */
+    Shell namespace(String name) throws Exception {
+        if (servers.isEmpty()) {
+            start();
+        }
+        Shell shell = shell(name, offline(name).directory());
         shell.create("""
                 apiVersion: v1
                 kind: Namespace

@@ -40,9 +40,8 @@ class HelmChartIT {
     private Shell shell;
 
     @BeforeAll
-    static void startControlPlane() throws Exception {
+    static void prepareControlPlane() {
         controlPlane = new ControlPlane(work);
-        controlPlane.start();
     }
 
     @AfterAll
@@ -51,6 +50,7 @@ class HelmChartIT {
     }
 
     @Test
+    @Tag("release")
     void aSecondSiteHasItsOwnIdsAndListsBothSites() throws Exception {
         shell = controlPlane.namespace("standby");
         Files.writeString(shell.directory().resolve("values.yaml"), example("Two sites"));
@@ -70,6 +70,26 @@ class HelmChartIT {
         assertThat(shell.get("networkpolicy raftmq").findValuesAsText("cidr")).containsExactly("10.1.0.0/16");
         assertThat(shell.attempt(UPGRADE + "--set site.firstId=21").errors()).contains("cannot change; it is 11");
         assertThat(shell.attempt(UPGRADE + "--set replicas=2").errors()).contains("each node above 12");
+    }
+
+    @Test
+    void theExamplesRenderAndContradictoryValuesAreRefused() throws Exception {
+        shell = controlPlane.offline("examples");
+        Path values = shell.directory().resolve("values.yaml");
+        String template =
+                "helm template raftmq deploy/helm/raftmq -f values.yaml --set tls.raft.mode=off,tls.client.mode=off";
+        Files.writeString(values, example("Install") + example("Clients outside") + example("Backups"));
+        assertThat(run(template)).contains("kind: StatefulSet", "-Xmx1536m", "mq-3.example.com", "role/raftmq-backup");
+        isRefused("replica=5", "'replica' not allowed");
+        isRefused("resources.limits.memory=1Gi", "give at least 1536Mi");
+        isRefused("'config.cluster\\.initial=x'", "config has cluster.initial");
+        isRefused("external.host=mq.example.com", "must contain {id}");
+
+        isRefused("serviceAccount.create=false", "needs serviceAccount.create=true");
+        isRefused("replicas=5,confirmScaleIn=3", "Set confirmScaleIn=0");
+
+        Files.writeString(values, example("Two sites"));
+        assertThat(run(template)).contains("13@raftmq-13.raftmq-nodes.", "10.1.0.0/16");
         isRefused("site.firstId=3", "a higher site.firstId");
         isRefused("site.peers=null", "a cluster of its own");
         isRefused("auth.existingSecret=", "the first site's cluster key");
@@ -77,7 +97,7 @@ class HelmChartIT {
 
     @Test
     void theTiersKeysOrVolumeAreMounted() throws Exception {
-        shell = controlPlane.namespace("tier");
+        shell = controlPlane.offline("tier");
         Files.writeString(shell.directory().resolve("values.yaml"), example("Tiered storage"));
         String template = "helm template raftmq deploy/helm/raftmq --set tls.raft.mode=off ";
         assertThat(run(template + "-f values.yaml"))
@@ -93,6 +113,7 @@ class HelmChartIT {
     }
 
     @Test
+    @Tag("release")
     void theApiServerAdmitsTheChartAndAnUpgradeKeepsItsSecrets() throws Exception {
         shell = controlPlane.namespace("admission");
         shell.create(customResource("ServiceMonitor") + "---\n" + customResource("PrometheusRule"));
@@ -114,7 +135,6 @@ class HelmChartIT {
                         .at("/metadata/annotations")
                         .toString())
                 .contains("role/raftmq-backup");
-        isRefused("serviceAccount.create=false", "needs serviceAccount.create=true");
         assertThat(LocalPods.named(node.at("/spec/containers/0/env"), "NODE_JVM_OPTS")
                         .get("value")
                         .asText())
@@ -143,21 +163,16 @@ class HelmChartIT {
                         .properties());
 
         assertThat(shell.attempt(UPGRADE + "--set replicas=2").errors()).contains("set confirmScaleIn=2");
-        isRefused("replicas=5,confirmScaleIn=3", "Set confirmScaleIn=0");
         assertThat(shell.run("helm install exposed deploy/helm/raftmq --dry-run=client --set-string auth.mode=off"
                         + " --set 'external.enabled=true,external.host=m-{id}.test'"))
                 .contains("EXPOSED OUTSIDE KUBERNETES", "WITHOUT A LOGIN");
-        isRefused("replica=5", "'replica' not allowed");
-        isRefused("resources.limits.memory=1Gi", "give at least 1536Mi");
-        isRefused("'config.cluster\\.initial=x'", "config has cluster.initial");
-        isRefused("external.host=mq.example.com", "must contain {id}");
-
         // The load balancers hold random node ports, which may be those that the other test asks for.
         shell.run("kubectl delete services --all");
     }
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES) // starts many JVMs in turn, beside other lanes
+    @Tag("release")
     void theRenderedPodsFormOneClusterThatScalesOutAndIn() throws Exception {
         shell = controlPlane.namespace("mq");
         int base = FreePorts.base();

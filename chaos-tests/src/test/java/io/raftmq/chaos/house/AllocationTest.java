@@ -19,6 +19,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * What the benchmarks allocate that lie among their modules' tests: times vary with the machine, bytes an operation hardly do.
  */
 @Tag("cluster")
+@Tag("realtime")
 class AllocationTest {
     /** Bytes an operation, a fifth above what the first compiler measures, which leaves no allocation out. */
     private static final Map<String, Double> MOST = Map.of(

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 /** Bytes through a relay: passed on, held in one direction, delivered late, reset. */
 @EnabledIf("addressesAreThere")
 @Tag("cluster")
+@Tag("realtime")
 class NetworkTest {
     private static final int NODE = 1;
     private static final int PEER = 2;

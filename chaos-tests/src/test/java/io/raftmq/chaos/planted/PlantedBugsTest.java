@@ -15,6 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code chaos.seed} chooses one of each checker's seeds; {@code -Dplanted.all-seeds=true} takes them all.
  */
 @Tag("cluster")
+@Tag("realtime")
+@Tag("release")
 final class PlantedBugsTest {
     private static List<Long> seeds(Hunt hunt) {
         return Boolean.getBoolean("planted.all-seeds")

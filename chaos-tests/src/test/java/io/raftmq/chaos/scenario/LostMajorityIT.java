@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -162,15 +163,19 @@ class LostMajorityIT {
                 .map(line -> List.of(line.substring("raftmq ".length()).split(" ")))
                 .findFirst()
                 .orElseThrow();
-        String main = words.get(0).equals("recover") ? "io.raftmq.broker.Main" : "io.raftmq.client.cli.RaftMqCli";
+        if (!words.get(0).equals("recover")) {
+            return Runbook.raftmq(Stream.concat(Stream.of("--bootstrap", cluster.bootstrap()), words.stream()))
+                    .ok();
+        }
         Path out = directory.resolve("out");
         Path err = directory.resolve("err");
         ProcessBuilder builder = new ProcessBuilder(BrokerCommand.java(
-                        List.of("-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=logback.xml"), main, words))
+                        List.of("-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=logback.xml"),
+                        "io.raftmq.broker.Main",
+                        words))
                 .directory(cluster.layout().node(1).home().toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
-        builder.environment().put("RAFTMQ_BOOTSTRAP", cluster.bootstrap());
         Process process = builder.start();
         try {
             assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();

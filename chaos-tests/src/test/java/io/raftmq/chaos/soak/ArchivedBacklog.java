@@ -3,7 +3,7 @@ package io.raftmq.chaos.soak;
 import static io.raftmq.chaos.tier.TierProbe.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.chaos.cluster.Deadline;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.tier.TierProbe;
 import io.raftmq.chaos.workload.Topics;
 import io.raftmq.client.DeadLetterFilter;
@@ -55,7 +55,9 @@ final class ArchivedBacklog implements AutoCloseable {
         while (sent < MESSAGES) {
             send();
         }
-        probe.awaitArchived(name);
+        try (Pace.Wait wait = Pace.waiting()) {
+            probe.awaitArchived(name);
+        }
         reader = client.pullConsumer(PullConsumerOptions.defaults());
         member = client.simpleConsumer(SimpleConsumerOptions.builder(name)
                 .subscribe(name)
@@ -65,7 +67,7 @@ final class ArchivedBacklog implements AutoCloseable {
 
     int leader() {
         int[] leader = {0};
-        Deadline.await(
+        Pace.await(
                 TIMEOUT,
                 () -> (leader[0] = Topics.partitions(client, name).get(0).leader()) > 0,
                 () -> "a leader of " + name);
@@ -98,7 +100,7 @@ final class ArchivedBacklog implements AutoCloseable {
     void checkAfterOutage() {
         readToEnd(reader, 0);
         Set<String> received = new HashSet<>();
-        Deadline.await(
+        Pace.await(
                 TIMEOUT,
                 () -> {
                     for (MessageView message : receive()) {
@@ -128,7 +130,7 @@ final class ArchivedBacklog implements AutoCloseable {
 
     private void readToEnd(PullConsumer consumer, int offset) {
         List<String> bodies = new ArrayList<>();
-        Deadline.await(
+        Pace.await(
                 TIMEOUT,
                 () -> {
                     poll(consumer).forEach(message -> bodies.add(message.bodyAsString()));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.Equipment;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.chaos.cluster.SharedClassArchive;
 import io.raftmq.chaos.machine.Ballast;
@@ -87,7 +88,10 @@ class FullDisksIT {
             cluster.start();
             try (RaftMqClient connected = RaftMqClient.connect(cluster.bootstrap())) {
                 client = connected;
-                startLoad();
+                try (Pace.Wait wait = Pace.waiting()) {
+                    startLoad();
+                }
+                awaitTraffic();
                 fillOne(nodes.get(0), 94);
                 fillOne(nodes.get(1), 100);
                 // The workloads' checkers read the whole log, so not even consumed messages may go.
@@ -123,12 +127,11 @@ class FullDisksIT {
                 }
             }
         }
-        awaitTraffic();
     }
 
     private void fillOne(int node, int percent) {
         fill(List.of(node), percent);
-        Deadline.await(
+        Pace.await(
                 PATIENCE,
                 () -> client.admin().listTopics().stream()
                         .flatMap(topic -> Topics.partitions(client, topic).stream())
@@ -141,7 +144,7 @@ class FullDisksIT {
 
     private void fillMajority(List<Integer> nodes) {
         fill(nodes.subList(0, 2), 88);
-        Deadline.await(PATIENCE, () -> reportedLoss("plain") > 0, () -> "an early deletion is reported");
+        Pace.await(PATIENCE, () -> reportedLoss("plain") > 0, () -> "an early deletion is reported");
         awaitTraffic();
         fill(nodes.subList(0, 2), 100);
         awaitRefusal();

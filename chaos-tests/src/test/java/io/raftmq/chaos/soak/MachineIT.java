@@ -12,7 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,37 +26,47 @@ import org.junit.jupiter.api.io.TempDir;
  * Power cuts of all nodes at once, throttled CPUs, and disks that are full, broken, stalled and slow, below real processes that take messages in.
  * They take root, loop devices and a few programs: where those are missing it is left out, and says why.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(value = 2, unit = TimeUnit.DAYS)
 class MachineIT {
     private static final SharedSchedule POWER_CUTS = new SharedSchedule(
             "power",
-            3,
             List.of(POWER_CUT_ALL),
             List.of(WorkloadKind.LOG),
             Integer.getInteger("chaos.power.faults", 3),
             1,
-            Duration.ofMinutes(Integer.getInteger("chaos.power.minutes", 4)));
+            Duration.ofMinutes(Integer.getInteger("chaos.power.minutes", 20)));
 
     private static final SharedSchedule DISKS = new SharedSchedule(
             "disks",
-            3,
             List.of(DISK_FULL, DISK_ERROR, DISK_STALL, DISK_SLOW, CPU_SLOW_ALL),
             List.of(WorkloadKind.LOG),
             Integer.getInteger("chaos.disks.faults", 10),
             1,
-            Duration.ofMinutes(Integer.getInteger("chaos.disks.minutes", 5)));
+            Duration.ofMinutes(Integer.getInteger("chaos.disks.minutes", 20)));
 
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path directory;
+    private static ScheduleCluster cluster;
 
-    @Test
-    @Timeout(value = 2, unit = TimeUnit.DAYS)
-    void whatWasAcknowledgedOutlivesThePowerOfAllNodes() throws IOException {
-        POWER_CUTS.holds(directory);
+    @BeforeAll
+    static void prepare(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
+        cluster = new ScheduleCluster(directory, 3, DISKS, POWER_CUTS);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
     }
 
     @Test
-    @Timeout(value = 2, unit = TimeUnit.DAYS)
+    @Order(1)
     void failingDisksAndThrottledCpusLoseNothing() throws IOException {
-        DISKS.holds(directory);
+        DISKS.holds(cluster);
+    }
+
+    /** Last: the first cut restarts all nodes with rebuilds turned off, which the disk faults need on. */
+    @Test
+    @Order(2)
+    void whatWasAcknowledgedOutlivesThePowerOfAllNodes() throws IOException {
+        POWER_CUTS.holds(cluster);
     }
 }

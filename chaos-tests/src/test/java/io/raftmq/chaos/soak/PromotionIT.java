@@ -10,6 +10,7 @@ import io.raftmq.chaos.checker.PromotionChecker;
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.Health;
 import io.raftmq.chaos.cluster.NodeLayout;
+import io.raftmq.chaos.cluster.Pace;
 import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.chaos.cluster.ProcessSite;
 import io.raftmq.chaos.cluster.SharedClassArchive;
@@ -131,7 +132,6 @@ class PromotionIT {
             }
             assertThat(cluster.quarantined()).isEmpty();
             step("done");
-            cluster.killAtOnce(List.of(1, 2, 3, 4, 5)); // quicker than their handovers
         }
     }
 
@@ -183,11 +183,15 @@ class PromotionIT {
                 a.link(b, LATENCY, Links.UNLIMITED);
                 awaitSends();
                 Map<Integer, Long> copied = lastAcknowledged();
-                awaitCopy(a, b);
-                new TierProbe(client.admin(), httpAddresses(cluster.layout().nodes()), store)
-                        .awaitArchived(PromotedState.ARCHIVED);
-                Result early = site("promote", "b", "--confirm");
-                assertThat(early.exit()).as("while site a answers: %s", early).isEqualTo(REFUSED);
+                try (Pace.Wait wait = Pace.waiting()) {
+                    awaitCopy(a, b);
+                    new TierProbe(client.admin(), httpAddresses(cluster.layout().nodes()), store)
+                            .awaitArchived(PromotedState.ARCHIVED);
+                    Result early = site("promote", "b", "--confirm");
+                    assertThat(early.exit())
+                            .as("while site a answers: %s", early)
+                            .isEqualTo(REFUSED);
+                }
 
                 step("throttling the link, then cutting it");
                 a.link(b, LATENCY, SLOW_BYTES_PER_SECOND);

@@ -41,9 +41,13 @@ import org.junit.jupiter.api.io.TempDir;
 class TierIT {
     private static final long SEED = Long.getLong("chaos.seed", 1);
     private static final int FAULTS = Integer.getInteger("chaos.tier.faults", Fault.values().length);
-    private static final int PACE = 6;
+    private static final int PACE = Integer.getInteger("chaos.tier.pace", 6);
+
+    /** A higher pace also uploads more often. */
+    private static final Duration LOCAL_RETENTION = Duration.ofMillis(Math.max(1_000, 12_000 / PACE));
+
     private static final int FIRST_REREADER = 10;
-    private static final TopicSettings TIERED = TopicSettings.defaults().withLocalRetention(Duration.ofSeconds(2));
+    private static final TopicSettings TIERED = TopicSettings.defaults().withLocalRetention(LOCAL_RETENTION);
     private static final List<WorkloadKind> WORKLOADS = Stream.of(
                     System.getProperty("chaos.tier.workloads", "transaction,timer,retry")
                             .split(","))
@@ -74,7 +78,7 @@ class TierIT {
         settings.putAll(Map.of(
                 "tier.cache.bytes", "64KiB",
                 "tier.delete.delay", "1s",
-                "retention.check", "1s"));
+                "retention.check", LOCAL_RETENTION.toMillis() / 2 + "ms"));
         cluster = ProcessCluster.of(dir.resolve("nodes"), 3, settings);
         cluster.start();
         client = RaftMqClient.connect(cluster.bootstrap());
