@@ -119,7 +119,7 @@ class OverloadTest {
             detector.onHeard(A, now);
             pings(A, B).accept(roundTrip * MILLI, now);
         }
-        assertThat(detector.blackoutAt(now + 3_000 * MILLI)).isZero();
+        assertThat(detector.pauses(now + 3_000 * MILLI)).isZero();
         assertThat(suspectsWithin(detector, 6_100)).isTrue();
     }
 
