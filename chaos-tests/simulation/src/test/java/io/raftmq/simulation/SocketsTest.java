@@ -81,6 +81,17 @@ class SocketsTest {
     }
 
     @Test
+    void aCloseWithUnreadDataFailsTheWriter() throws IOException {
+        FutureTask<Void> writer = start(() -> {
+            client.getOutputStream().write(new byte[32 << 20]);
+            return null;
+        });
+        assertThat(server.getInputStream().read()).isZero();
+        server.close();
+        assertThatThrownBy(writer::get).hasCauseInstanceOf(SocketException.class);
+    }
+
+    @Test
     void aCutLinkHoldsBackDataAndTheClose() throws IOException {
         assumeTrue(Simulation.isActive());
         clientHost.cutOff(serverHost);

@@ -128,6 +128,9 @@ final class Endpoint {
     }
 
     void close() {
+        if (peer != null && available() > 0) {
+            peer.reset = true; // closing with unread data resets the connection
+        }
         closed = true;
         inbox.clear();
         buffered = 0;
