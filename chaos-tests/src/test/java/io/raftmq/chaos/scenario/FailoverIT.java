@@ -24,7 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A leader is taken away under load, twice, by each fault: the others go on, and nothing is lost, doubled or moved. */
-@ExtendWith(SharedClassArchive.class)
 class FailoverIT {
     private static final int PARTITIONS = 4;
     private static final int ROUNDS = 2;
