@@ -97,12 +97,11 @@ final class BulkPartition {
         nodes.await("the move of " + group + " to " + voters + " is accepted", () -> operator.move(where, voters));
     }
 
-    /** Makes the current leader copy so slowly that a kill meets the copy on a slow machine too. Returns what undoes that. */
+    /** Makes all nodes copy so slowly that a kill meets the copy on a slow machine too. Returns what undoes that. */
     Runnable slowCopies() {
         String rate = "partition.copy.bytes-per-second";
-        int leader = leader();
-        alter(SettingsChange.setting(Map.of(rate, "1MiB")).onNode(leader));
-        return () -> alter(SettingsChange.unsetting(Set.of(rate)).onNode(leader));
+        alter(SettingsChange.setting(Map.of(rate, "2MiB")));
+        return () -> alter(SettingsChange.unsetting(Set.of(rate)));
     }
 
     private void alter(SettingsChange change) {
