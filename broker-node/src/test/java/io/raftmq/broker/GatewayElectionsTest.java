@@ -16,13 +16,13 @@ import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.simulation.Host;
 import io.raftmq.simulation.Simulation;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.PeerAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -130,25 +130,26 @@ class GatewayElectionsTest {
         for (int gateway = 1; gateway <= 3; gateway++) {
             try (GrpcProbe grpc = new GrpcProbe(cluster.node(gateway), null);
                     RemotingProbe classic = classic(gateway % 3 + 1)) {
-                for (int round = 0; round < 12; round++) {
+                for (int round = 0; round < 20; round++) {
                     int from = leader;
                     int to = (from + random.nextInt(2)) % 3 + 1;
-                    CompletableFuture<Void> transfer = CompletableFuture.supplyAsync(
-                                    () -> replica(from),
-                                    CompletableFuture.delayedExecutor(
-                                            random.nextInt(10_000), TimeUnit.MICROSECONDS, Runnable::run))
-                            .thenCompose(replica ->
-                                    replica.handOver(replica(to).group().self()));
-                    // Bounded, because sends need not take any virtual time.
-                    for (int i = 0; i < 20 && !transfer.isDone(); i++, sent += 2) {
-                        GrpcProbe.Call call = send(grpc, FIFO, Duration.ofSeconds(3));
-                        Command response = classic.ask(classicSend());
-                        assertThat(response.code())
-                                .as("seed %d: %s", seed, response.remark())
-                                .isEqualTo(ResponseCode.SUCCESS);
-                        assertThat(codeOf(call)).as("seed %d", seed).isEqualTo(Code.OK);
-                    }
-                    transfer.join();
+                    PeerAddress successor = replica(to).group().self();
+                    Nodes.await(
+                            "node " + to + " follows",
+                            () -> replica(from).group().isCaughtUp(successor));
+                    // The leader often finds the sends and the transfer at the same moment.
+                    cluster.host(from).freeze(Duration.ofNanos(random.nextInt(3_000_000)));
+                    GrpcProbe.Call call = send(grpc, FIFO, Duration.ofSeconds(3));
+                    classic.write(classic.frame(classicSend()));
+                    LockSupport.parkNanos(random.nextInt(3_000_000));
+                    replica(from).group().transferLeadership(successor).join();
+
+                    Command response = classic.response();
+                    assertThat(response.code())
+                            .as("seed %d, send %d: %s", seed, sent, response.remark())
+                            .isEqualTo(ResponseCode.SUCCESS);
+                    assertThat(codeOf(call)).as("seed %d, send %d", seed, sent).isEqualTo(Code.OK);
+                    sent += 2;
                     Nodes.await(
                             "node " + to + " leads", () -> replica(to).status().leads());
                     leader = to;
