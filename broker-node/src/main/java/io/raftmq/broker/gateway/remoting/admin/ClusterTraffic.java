@@ -1,7 +1,6 @@
 package io.raftmq.broker.gateway.remoting.admin;
 
 import io.raftmq.broker.gateway.common.Futures;
-import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.proto.GatewayRequest;
@@ -12,6 +11,8 @@ import io.raftmq.client.wire.proto.TrafficWindow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -39,10 +40,14 @@ final class ClusterTraffic {
         GatewayRequest request = request(topicUid, group);
         List<CompletableFuture<GatewayResponse>> responses = new ArrayList<>();
         responses.add(context.peers().callHere(request));
-        for (GatewayNodes.Gateway gateway : context.nodes().all()) {
-            if (gateway.serving() && gateway.nodeId() != context.node().config().nodeId()) {
+        // A node that has just started may lead partitions before it has answered a poll.
+        Map<Integer, Boolean> reachable = new TreeMap<>();
+        exchange.image().nodes().forEach((id, node) -> reachable.put(id, node.alive()));
+        context.nodes().all().forEach(gateway -> reachable.put(gateway.nodeId(), gateway.serving()));
+        for (Map.Entry<Integer, Boolean> node : reachable.entrySet()) {
+            if (node.getValue() && node.getKey() != context.node().config().nodeId()) {
                 responses.add(context.peers()
-                        .call(gateway.nodeId(), request, TIMEOUT)
+                        .call(node.getKey(), request, TIMEOUT)
                         .exceptionally(thrown -> GatewayResponse.getDefaultInstance()));
             }
         }
