@@ -12,6 +12,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class BrokerExtension implements BeforeAllCallback, AfterEachCallback {
     static final List<Broker> OPEN = new CopyOnWriteArrayList<>();
 
+    static {
+        // On virtual time a run repeats the last one's names, so broadcasting consumers would find their old offsets.
+        BrokerLayout.delete(ClientEnvironment.OFFSETS);
+    }
+
     @Override
     public void beforeAll(ExtensionContext context) {
         context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).getOrComputeIfAbsent(Cleanup.class);

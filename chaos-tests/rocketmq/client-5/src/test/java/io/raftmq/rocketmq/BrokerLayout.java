@@ -73,7 +73,7 @@ final class BrokerLayout {
         delete(dataDirectory(node));
     }
 
-    private static void delete(Path tree) {
+    static void delete(Path tree) {
         if (Files.exists(tree)) {
             try (var files = Files.walk(tree)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -12,6 +12,8 @@ public final class ClientEnvironment implements Extension {
     static final Path WORK =
             Path.of("target", "rocketmq", System.getProperty("test.job", "")).toAbsolutePath();
 
+    static final Path OFFSETS = WORK.resolve("offsets");
+
     /** Also for JVMs that a test starts. */
     public static final Map<String, String> PROPERTIES = Map.of(
             // Without a name server address a client asks a host on the internet for one.
@@ -21,7 +23,7 @@ public final class ClientEnvironment implements Extension {
             "user.home", WORK.resolve("home").toString(),
             "rocketmq.client.logRoot", WORK.resolve("client").toString(),
             "rocketmq.log.root", WORK.resolve("client").toString(),
-            "rocketmq.client.localOffsetStoreDir", WORK.resolve("offsets").toString());
+            "rocketmq.client.localOffsetStoreDir", OFFSETS.toString());
 
     static {
         PROPERTIES.forEach(System::setProperty);

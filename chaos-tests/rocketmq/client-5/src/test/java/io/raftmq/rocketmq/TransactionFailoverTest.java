@@ -7,7 +7,6 @@ import static io.raftmq.rocketmq.Clients.name;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +19,6 @@ import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.Test;
@@ -49,11 +47,11 @@ class TransactionFailoverTest {
                 }
             }
 
-            // All went through one node, whose broker port is 10 above its name server port. Another one dies.
-            int port = ((InetSocketAddress)
-                            MessageDecoder.decodeMessageId(sent.get(0).getOffsetMsgId())
-                                    .getAddress())
-                    .getPort();
+            // The commits follow the current route, to a broker port 10 above its node's name server port. Another node
+            // dies.
+            String route =
+                    producer.getDefaultMQProducerImpl().getmQClientFactory().findBrokerAddressInPublish("raftmq");
+            int port = Integer.parseInt(route.substring(route.indexOf(':') + 1));
             broker.kill(broker.values("namesrv").get(0).endsWith(":" + (port - 10)) ? 2 : 1);
             for (SendResult result : sent) {
                 producer.getDefaultMQProducerImpl()
