@@ -1,5 +1,6 @@
 package io.raftmq.broker.api;
 
+import io.raftmq.broker.partition.model.QueueAge;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.StartFrom;
 
@@ -10,8 +11,6 @@ import io.raftmq.client.wire.proto.StartFrom;
  * @param earliestIfYoung RocketMQ's rule, on which applications rely to get the first messages of a new topic
  */
 public record GroupStart(StartFrom from, long timeMs, boolean earliestIfYoung) {
-    private static final long YOUNG_BYTES = 1L << 30;
-
     public static GroupStart of(ReceiveRequest request) {
         return new GroupStart(request.getStart(), request.getStartTimeMs(), request.getEarliestIfYoung());
     }
@@ -31,7 +30,7 @@ public record GroupStart(StartFrom from, long timeMs, boolean earliestIfYoung) {
      * @param awaited whether the group subscribed before the partition existed, as in a grown or recreated topic
      */
     public StartFrom in(boolean awaited, long logStartOffset, long retainedBytes) {
-        if (earliestIfYoung && logStartOffset == 0 && retainedBytes < YOUNG_BYTES) {
+        if (earliestIfYoung && QueueAge.isYoung(logStartOffset, retainedBytes)) {
             return StartFrom.START_EARLIEST;
         }
         if (from != StartFrom.START_LATEST) {

@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
+import io.raftmq.broker.partition.model.QueueAge;
 import io.raftmq.broker.partition.model.group.ClassicMarks;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -42,6 +43,7 @@ public final class ClassicDecider {
     private final Map<String, FilterPositions> splits = new HashMap<>();
 
     private final StaleCommits stale = new StaleCommits();
+    private final FormerOwners formerOwners = new FormerOwners();
 
     /** The offset of each group's last pull, least recent first. Only tools read it. */
     private final Map<String, Long> pulled = new LinkedHashMap<>(2, 0.75f, true);
@@ -119,7 +121,7 @@ public final class ClassicDecider {
         }
         String client = request.getClientId();
         return switch (request.getAction()) {
-            case CLASSIC_QUERY -> pipeline.afterAll(queue);
+            case CLASSIC_QUERY -> pipeline.afterAll(formerOwners.view(name, client, queue));
             case CLASSIC_ADVANCE, CLASSIC_SEEK, CLASSIC_OVERWRITE -> commit(request, queue, version, now);
             case CLASSIC_LOCK ->
                 store(name, locks.take(name, queue, client, QueueLocks.WHOLE_QUEUE, now.leadingMs()), version, now);
@@ -301,6 +303,13 @@ public final class ClassicDecider {
                 && (split == null || !split.isSoleReader(request.getClientId()))) {
             // The split is over, and the client may have come this far with another filter.
             next = next.resetTo(queue.offset());
+        } else if (queue.marks().split()) {
+            formerOwners.fenceAllBut(name, request.getClientId());
+        }
+        if (push
+                && queue.offset() != CommittedOffset.NONE
+                && formerOwners.isStale(name, request.getClientId(), offset, queue.offset())) {
+            offset = Math.max(queue.offset(), start);
         }
         boolean ignored = next.resetPending() || (push && offset < queue.offset());
         return store(name, ignored ? next : lost.expire(next.at(offset), now.groupMs()), version, now);
@@ -368,14 +377,19 @@ public final class ClassicDecider {
         }
         if (!queue.resetPending()) {
             boolean unstarted = pull.getFromStart() && queue.offset() == CommittedOffset.NONE;
-            return unstarted && busy != null ? busy : lost.check(pull, offset, queue, now.groupMs());
+            Decision.Refused<ClassicQueue> refused =
+                    unstarted && busy != null ? busy : lost.check(pull, offset, queue, now.groupMs());
+            return refused != null || formerOwners.admit(name, pull, offset, queue, applied.head.logStart())
+                    ? refused
+                    : wasReset(name);
         }
         if (busy != null) {
             return busy;
         }
         if (offset != Math.max(queue.offset(), applied.head.logStart()) || pull.getPrefetched()) {
-            return new Decision.Refused<>(ErrorCode.POSITION_RESET, "the offset of group " + name + " was reset", 0);
+            return wasReset(name);
         }
+        formerOwners.fenceAllBut(name, pull.getClientId());
         store(name, queue.resetSeen(), 0, now);
         return null;
     }
@@ -421,6 +435,7 @@ public final class ClassicDecider {
                 // Also for a client whose filter is not known yet: the readers of other filters must still be checked.
                 queue = queue.with(queue.marks().withSplit(true));
             }
+            formerOwners.fenceAllBut(fence.getGroup(), fence.getClassic().getClientId());
             store(fence.getGroup(), first == offset ? queue.at(first) : queue.resetTo(first), version, now);
         }
     }
@@ -429,6 +444,11 @@ public final class ClassicDecider {
     private long startOfSplit(ReadFence fence, long offset, ClassicQueue queue, Now now) {
         ClassicPull pull = fence.getClassic();
         long start = pipeline.view().head.logStart();
+        if (reads.hasInheritedMessages()
+                && QueueAge.isYoung(start, applied.head.storedBytes() - applied.head.trimmedBytes())) {
+            // Only a former leader may know where the group began, so this is where a new group would.
+            return start;
+        }
         long first = lost.check(pull, offset, queue, now.groupMs()) == null ? offset : lost.firstDoubtful();
         if (first > applied.head.endOffset()) {
             return start;
@@ -488,6 +508,10 @@ public final class ClassicDecider {
             }
             decide(commit.build(), version, now);
         }
+    }
+
+    private static Decision.Refused<ClassicQueue> wasReset(String name) {
+        return new Decision.Refused<>(ErrorCode.POSITION_RESET, "the offset of group " + name + " was reset", 0);
     }
 
     private static Decision.Refused<ClassicQueue> fenced(String name, String holder) {

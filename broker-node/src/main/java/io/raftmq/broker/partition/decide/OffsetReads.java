@@ -117,6 +117,11 @@ public final class OffsetReads {
         return reads == null ? Long.MAX_VALUE : reads.first;
     }
 
+    /** Whether a former leader may have served messages. */
+    boolean hasInheritedMessages() {
+        return inheritedEnd > 0;
+    }
+
     void forget(String group) {
         byGroup.remove(group);
         readers.forget(group);

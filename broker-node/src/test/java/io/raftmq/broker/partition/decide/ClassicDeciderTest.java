@@ -375,6 +375,22 @@ class ClassicDeciderTest {
     }
 
     @Test
+    void aFormerOwnerMustFollowAResetThatTheNewOwnerHasEnded() {
+        commit(CLASSIC_ADVANCE, 8);
+        reset(2);
+        assertThat(pull("b", 2, 2)).isNull();
+
+        assertThat(commit(CLASSIC_ADVANCE, 9)).isEqualTo(2);
+        assertThat(pull("a", 9, 9)).isEqualTo(ErrorCode.POSITION_RESET);
+        assertThat(p.committed(decide(CLASSIC_QUERY, "a", 0)).resetPending()).isTrue();
+        assertThat(pull("b", 6, 2)).isNull();
+        assertThat(pull("seeking", 9, 0)).isNull();
+
+        assertThat(pull("a", 2, 2)).isNull();
+        assertThat(commit(CLASSIC_ADVANCE, 9)).isEqualTo(9);
+    }
+
+    @Test
     void aResetThatRetentionHasPassedLeadsToTheQueuesStart() {
         reset(2);
         p.produce(5);

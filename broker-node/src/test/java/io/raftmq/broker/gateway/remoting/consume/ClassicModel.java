@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The broker has three known limits, in which a message can be skipped. The model avoids them:
  *
  * <ol>
- *   <li>A reset, a recreated topic or the end of a split is announced only to the first member that pulls. The late commit of a member that had the queue before
- *       still counts. The same holds for a lite pull consumer that a recovery has moved.
+ *   <li>After a reset, a recreated topic or the end of a split, the late commit of a member that had the queue before still counts if it is a lite pull
+ *       consumer, if the leader has changed since, or if a member has not named itself on its connection.
+ *       The same holds for a lite pull consumer that a recovery has moved.
  *   <li>A partition remembers only its last recovery. A recovery or recreation also loses the mark of a lite pull consumer's earlier move.
- *   <li>Until a group has committed, only the leader knows where it began. Under a new leader a split may start after that offset.
+ *   <li>Until a group has committed, only the leader knows where it began. Under a new leader a split of a queue that is not young may start after that offset.
  * </ol>
  *
  * <p>Not modelled: seeks, retries, cohorts that stand by, {@link ReadAhead}, VIP ports, and nodes that disagree about the members.
@@ -80,6 +81,8 @@ final class ClassicModel {
     private static final int ALL = 1_000;
 
     private static final Set<Action> CAUSES_OF_MOVES = EnumSet.range(Action.TRIM, Action.RECOVER);
+    private static final Set<Action> HIDE_FORMER_OWNERS =
+            EnumSet.of(Action.CHANGE_LEADER, Action.RECOVER, Action.RECONNECT, Action.RESTART_GATEWAY);
 
     private final Kind kind;
     private final ModelQueue queue = new ModelQueue();
@@ -91,6 +94,7 @@ final class ClassicModel {
     private final TreeMap<Long, Set<Message>> reopened = new TreeMap<>();
 
     private final Set<Action> happened = EnumSet.noneOf(Action.class);
+    private boolean ownersOverlapped;
     private int firstInLine;
     private long recoveredIndex;
 
@@ -127,6 +131,7 @@ final class ClassicModel {
     /** @throws AssertionError if an invariant is violated */
     void run(List<Event> history) {
         for (Event event : history) {
+            handOverBefore(event.action());
             catchUpBefore(event.action());
             happened.add(event.action());
             apply(event.action(), consumers.get(event.consumer()), event.choice());
@@ -143,12 +148,29 @@ final class ClassicModel {
                 || (happened.contains(Action.CHANGE_FILTER) && queue.wasReset())
                 || (kind == Kind.LITE_PULL && happened.contains(Action.RECOVER))) {
             for (ModelConsumer consumer : consumers) {
-                if (!isAssigned(consumer)) {
-                    consumer.rebalance(false, false);
-                    consumer.deliverCommits();
+                if (isAssigned(consumer)) {
+                    continue;
+                }
+                if (kind == Kind.LITE_PULL || !consumers.stream().allMatch(gateway::knows)) {
+                    handOver(consumer);
+                } else {
+                    ownersOverlapped |= consumer.mayCommit();
                 }
             }
         }
+    }
+
+    /** Limit 1. */
+    private void handOverBefore(Action action) {
+        if (ownersOverlapped && HIDE_FORMER_OWNERS.contains(action)) {
+            consumers.forEach(ClassicModel::handOver);
+            ownersOverlapped = false;
+        }
+    }
+
+    private static void handOver(ModelConsumer consumer) {
+        consumer.rebalance(false, false);
+        consumer.deliverCommits();
     }
 
     /** Limit 2. */
@@ -162,7 +184,12 @@ final class ClassicModel {
 
     /** Limit 3. */
     private void forgetUnstoredStart() {
-        if (kind != Kind.BROADCAST && queue.committed() < 0 && !happened.contains(Action.RECREATE)) {
+        boolean leaderChanged = happened.contains(Action.CHANGE_LEADER) || happened.contains(Action.RECOVER);
+        if (kind != Kind.BROADCAST
+                && leaderChanged
+                && queue.start() > 0
+                && queue.committed() < 0
+                && !happened.contains(Action.RECREATE)) {
             consumers.forEach(consumer -> consumer.owed.removeIf(consumer::hasFetched));
         }
     }
@@ -312,6 +339,7 @@ final class ClassicModel {
         if (offset < queue.end()) {
             queue.trimBefore(offset);
             waive(message -> message.offset < queue.start());
+            forgetUnstoredStart();
         }
     }
 

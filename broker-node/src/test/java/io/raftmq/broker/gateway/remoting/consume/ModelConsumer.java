@@ -78,6 +78,10 @@ final class ModelConsumer {
         return next != NONE;
     }
 
+    boolean mayCommit() {
+        return hasQueue() || !commits.isEmpty();
+    }
+
     boolean hasFetched(Message message) {
         return message.offset < next;
     }

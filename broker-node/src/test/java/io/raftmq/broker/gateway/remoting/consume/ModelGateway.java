@@ -73,6 +73,10 @@ final class ModelGateway {
         connection(client).client = client.id;
     }
 
+    boolean knows(ModelConsumer client) {
+        return !connection(client).client.isEmpty();
+    }
+
     void disconnect(ModelConsumer client) {
         Connection connection = connections.remove(client);
         if (connection != null && connection.next >= 0) {
