@@ -20,12 +20,27 @@ import org.junit.jupiter.api.Test;
 /** Producers with default retries and route polling, and consumers that never poll, lose one of three nodes, chosen by {@code -Dchaos.seed}. */
 class NodeKillTest {
     private static final int SENDS = 100;
+    private static final boolean CLIENT_4 =
+            MQVersion.getVersionDesc(MQVersion.CURRENT_VERSION).startsWith("V4");
 
     private final List<AtomicInteger> sends = new ArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
 
     @Test
     void noPlainSynchronousSendFailsAndPushConsumersMove() throws Exception {
+        assumeTrue(!CLIENT_4, "4.x runs this on real time");
+        killANode();
+    }
+
+    /** This client fails a pending request only on a connection reset, which a simulated socket reads as an orderly close. */
+    @Test
+    @Tag("realtime")
+    void noSendOfA4xClientFailsAndItsConsumersMove() throws Exception {
+        assumeTrue(CLIENT_4, "5.x runs this on virtual time");
+        killANode();
+    }
+
+    private void killANode() throws Exception {
         assumeTrue(Broker.isRaftMq(), "needs a cluster of its own");
         int victim = 1 + Math.floorMod(Long.getLong("chaos.seed", 1), 3);
         try (Broker broker = Broker.start("kill", 3, Broker.SEVERAL_LOOPS);
@@ -57,7 +72,7 @@ class NodeKillTest {
     @Tag("realtime")
     void stuckPullsOfA4xClientAreRetakenBehindASharedAddress() throws Exception {
         assumeTrue(Broker.isRaftMq() && LoadBalancer.isInstalled(), "needs a cluster of its own, and HAProxy");
-        assumeTrue(MQVersion.getVersionDesc(MQVersion.CURRENT_VERSION).startsWith("V4"), "5.x notices the close");
+        assumeTrue(CLIENT_4, "5.x notices the close");
         try (LoadBalancer balancer = new LoadBalancer();
                 Broker broker = Broker.start("retake", 3, balancer.nodeSettings());
                 Clients clients = new Clients(broker)) {
