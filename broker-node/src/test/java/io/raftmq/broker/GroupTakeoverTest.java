@@ -295,6 +295,8 @@ class GroupTakeoverTest {
             assertThat(succeed(member, 14, Map.of(), "").number("offset")).isEqualTo(5);
             assertThat(pullUntil(member, "%RETRY%" + name, "body-4")).containsOnly("body-1", "body-4");
             Nodes.await("only the rejected one is dead", () -> deadLetters().size() == 1);
+            assertThat(client.admin().groupLedger(name).counts(name).of(GroupLedger.Part.DEAD_LETTERED))
+                    .isEqualTo(1);
         }
         try (PushConsumer unused = push(PushMode.SHARED)) {
             Nodes.await("the retries arrive", () -> received.equals(Set.of("body-1", "body-4")));

@@ -18,6 +18,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The failed messages of one group in one partition that have yet to be transferred. The position among them is stored in that
@@ -49,7 +50,11 @@ record Backlog(Kind kind, ConsumerGroup group, Topic topic, PartitionRuntime par
             StoredRecord record = records.get(i);
             if (kind == Kind.DEAD_LETTERS) {
                 DeadLetterInfo letter = read.header().getDeadLetters(i);
-                transfers.mirror(group, topic, partition.id(), letter, record.message());
+                if (transfers.mirror(group, topic, partition.id(), letter, record.message())) {
+                    commit(leader -> leader.leader()
+                            .adoption()
+                            .removeResent(group.name(), List.of(letter.getNumber()), leader.nowMs()));
+                }
                 advance(letter.getNumber() + 1);
             } else if (record.offset() >= from) {
                 transfers.adopt(group, partition.id(), record, kind == Kind.DEAD_COPIES);
@@ -73,18 +78,21 @@ record Backlog(Kind kind, ConsumerGroup group, Topic topic, PartitionRuntime par
     }
 
     private void advance(long to) {
+        commit(leader -> leader.leader().adoption().advance(positionName(), to, group.firstVersion(), leader.nowMs()));
+    }
+
+    private void commit(Function<LeaderContext, Decision<?>> change) {
         CompletableFuture<Boolean> stored = new CompletableFuture<>();
         partition.whileLeading(leader -> {
-            Decision<Boolean> decision =
-                    leader.leader().adoption().advance(positionName(), to, group.firstVersion(), leader.nowMs());
-            if (decision instanceof Decision.Await<Boolean> await) {
+            Decision<?> decision = change.apply(leader);
+            if (decision instanceof Decision.Await<?> await) {
                 await.entry().whenSettled(outcome -> stored.complete(outcome == Outcome.APPLIED));
             } else {
                 stored.complete(decision instanceof Decision.Done);
             }
         });
         if (!NodeCalls.await(stored)) {
-            throw new CallFailedException(ErrorCode.BUSY, "the position could not be stored");
+            throw new CallFailedException(ErrorCode.BUSY, "the progress could not be stored");
         }
     }
 

@@ -17,7 +17,6 @@ import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AdoptRequest;
 import io.raftmq.client.wire.proto.AdoptResponse;
 import io.raftmq.client.wire.proto.DeadLetterInfo;
-import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
@@ -106,10 +105,14 @@ final class Transfers {
         return Copies.plain(copy, copy.uniqueId(), properties, copy.reconsumeTimes());
     }
 
-    /** Copies a dead letter to the group's dead-letter topic; or moves it to the retry topic, if it only could not be read by offset. */
-    void mirror(ConsumerGroup group, Topic topic, GroupId from, DeadLetterInfo letter, MessageRecord message) {
+    /**
+     * Copies a dead letter to the group's dead-letter topic; or to the retry topic, if it only could not be read by offset.
+     *
+     * @return whether it went to the retry topic, so that the letter must be removed
+     */
+    boolean mirror(ConsumerGroup group, Topic topic, GroupId from, DeadLetterInfo letter, MessageRecord message) {
         if (letter.getNote().equals(DeadLetter.NOTE_ADOPTED)) {
-            return;
+            return false;
         }
         String retries = SystemTopic.RETRY.of(group.name());
         boolean retry = letter.getNote().equals(DeadLetter.NOTE_UNREACHABLE)
@@ -129,14 +132,6 @@ final class Transfers {
                         Copies.uniqueKey(from, letter.getOffset(), message),
                         properties,
                         letter.getAttempts()));
-        if (retry) {
-            TakeDeadLettersRequest delete = TakeDeadLettersRequest.newBuilder()
-                    .setGroup(group.name())
-                    .setTopicUid(from.topicUid())
-                    .setPartition(from.partition())
-                    .addNumbers(letter.getNumber())
-                    .build();
-            calls.call(Request.of(ApiKey.DELETE_DEAD_LETTERS, delete));
-        }
+        return retry;
     }
 }
