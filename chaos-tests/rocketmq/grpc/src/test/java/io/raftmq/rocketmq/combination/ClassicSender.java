@@ -9,6 +9,8 @@ import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 
 final class ClassicSender implements Sender, TransactionListener {
@@ -30,6 +32,10 @@ final class ClassicSender implements Sender, TransactionListener {
         Message message = new Message(tracked.topic, tracked.tag, tracked.body().getBytes(UTF_8));
         if (tracked.kind == Kind.TIMER) {
             message.setDeliverTimeMs(timeline.instant(tracked.dueAt()).toEpochMilli());
+        }
+        if (tracked.kind == Kind.FIFO) {
+            // A selector orders only the queue. Consumers that take leases need the message group.
+            MessageAccessor.putProperty(message, MessageConst.PROPERTY_SHARDING_KEY, tracked.messageGroup());
         }
         if (tracked.isTransaction()) {
             producer.sendMessageInTransaction(message, tracked.awaitsCheck());

@@ -32,13 +32,16 @@ record Excuses(Timeline timeline, Workload workload) {
         return retries && sendMayFail(message) ? 3 : 1;
     }
 
-    /** After a takeover, an outstanding message whose retention is over reaches a classic consumer through the retry topic. */
-    boolean mayBeOvertaken(TrackedMessage message) {
-        Delivery success = message.successes().get(0);
+    /**
+     * After a takeover, an outstanding message whose retention is over reaches a classic consumer through the retry topic. It loses
+     * its place in the order, and still counts as dead-lettered if the group had other outstanding messages to read.
+     */
+    boolean cameAsCopy(TrackedMessage message) {
         return workload.plan.has(Feature.RETENTION)
                 && !workload.plan.consumer().commitsOffsets()
-                && success.consumer().isClassic()
-                && success.time() > message.sentAt + Workload.RETENTION.toMillis();
+                && message.deliveries.stream()
+                        .anyMatch(delivery -> delivery.consumer().isClassic()
+                                && delivery.time() > message.sentAt + Workload.RETENTION.toMillis());
     }
 
     List<Event> resets() {
