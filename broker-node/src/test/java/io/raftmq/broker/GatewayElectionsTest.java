@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class GatewayElectionsTest {
     private static final int SEND = 310;
+    private static final int GET_BROKER_CONFIG = 26;
     private static final GrpcRequests GRPC = new GrpcRequests("orders", "billing");
     private static final SendMessageRequest PLAIN = GRPC.send(message -> message);
     private static final SendMessageRequest FIFO = GRPC.send(message -> message.setMessageGroup("customer"));
@@ -97,6 +98,28 @@ class GatewayElectionsTest {
             assertThat(nextOffset(grpc))
                     .as("two before, two patient and one one-way")
                     .isEqualTo(5);
+        }
+    }
+
+    @Test
+    void waitingOneWaySendsLeaveTheirConnectionReadable() throws Exception {
+        int leader = cluster.leaderOf(uid);
+        int gateway = leader % 3 + 1;
+        try (RemotingProbe classic = classic(gateway)) {
+            assertThat(classic.ask(classicSend()).code()).isEqualTo(ResponseCode.SUCCESS);
+            Host voter = cluster.host(gateway % 3 + 1);
+            voter.slowFsync(Duration.ofSeconds(10));
+            cluster.abort(leader);
+            Thread.sleep(1_000); // until it is writing its vote
+            voter.heal();
+
+            for (int i = 0; i < 4_500; i++) { // more than net.max-in-flight
+                classic.write(CommandCodec.encode(classicSend().numbered(1_000 + i, true)));
+            }
+            Thread.sleep(2_500);
+            long start = System.nanoTime();
+            classic.ask(new RemotingRequests("orders", "shop", "shop@1", uid).of(GET_BROKER_CONFIG));
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMillis(100));
         }
     }
 

@@ -48,6 +48,9 @@ public record NodeView(
         LongSupplier epoch,
         FrontEnds frontEnds) {
 
+    /** After this long a node is ready without an initial node that never registers, since it can serve native clients. */
+    private static final int INITIAL_NODES_WAIT_SECONDS = 30;
+
     /** What still stands between this node and serving every available partition; empty when it is ready. */
     public List<String> notReadyBecause() {
         return reasons(false);
@@ -100,6 +103,7 @@ public record NodeView(
     private boolean gatewaysAwaitInitialNodes() {
         var image = meta.image();
         return image.featureLevel() < FeatureLevel.INTEGRITY
+                && stats.uptime().toSeconds() < INITIAL_NODES_WAIT_SECONDS
                 && frontEnds.all().stream().anyMatch(FrontEnd::isOn)
                 && image.nodes().values().stream().anyMatch(node -> !node.registered());
     }

@@ -132,6 +132,13 @@ public final class Connection implements Caller {
         return inFlight.get();
     }
 
+    /** Whether requests in flight use less than half of this connection's limits, and of the node's memory for them. */
+    public boolean hasRoomToSpare() {
+        return inFlight.get() < maxInFlight / 2
+                && inFlightBytes.get() < maxInFlightBytes / 2
+                && memory.used() < memory.bound() / 2;
+    }
+
     /** Counts a request in; answers whether the node has memory for it. */
     public boolean take(int bytes) {
         inFlight.incrementAndGet();

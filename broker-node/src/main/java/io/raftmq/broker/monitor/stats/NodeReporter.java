@@ -18,6 +18,7 @@ import io.raftmq.meta.model.Node;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.raft.Scrubber;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,7 @@ final class NodeReporter {
                 .setVersion(Build.CURRENT.version())
                 .setCertificateExpiryMs(certificates.firstExpiryMs().orElse(0))
                 .setStartedMs(startedMs)
-                .setUptimeMs(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
+                .setUptimeMs(uptime().toMillis())
                 .setHeapUsedBytes(jvm.totalMemory() - jvm.freeMemory())
                 .setHeapMaxBytes(jvm.maxMemory())
                 .setClockOffsetMs(node.store().clockOffsetMillis())
@@ -162,5 +163,9 @@ final class NodeReporter {
                         .map(Node::id)
                         .orElse(-1))
                 .build();
+    }
+
+    Duration uptime() {
+        return Duration.ofNanos(System.nanoTime() - startedNanos);
     }
 }

@@ -130,6 +130,10 @@ public final class Stats implements AutoCloseable {
         snapshot.invalidate();
     }
 
+    public Duration uptime() {
+        return reporter.uptime();
+    }
+
     public History history() {
         return history;
     }

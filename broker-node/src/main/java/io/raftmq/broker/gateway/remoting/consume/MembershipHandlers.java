@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Heartbeats, and the member lists from which consumers divide a topic's queues among themselves. */
 final class MembershipHandlers {
@@ -114,6 +115,7 @@ final class MembershipHandlers {
             exchange.requireGroup(group);
         }
         clients.requireOwner(group, request.text("clientID"), exchange.userName());
+        long began = System.nanoTime();
         // The members that take its queues over must find its last commits.
         return queues.awaitEarlier(exchange, AWAIT_COMMITS_MS)
                 .thenCombine(pop.unregister(exchange, group), (done, left) -> {
@@ -121,7 +123,12 @@ final class MembershipHandlers {
                             exchange.connection(), request.text("clientID"), request.text("producerGroup", ""), group);
                     return request.success();
                 })
-                .thenCompose(response -> spread(exchange).thenApply(known -> response));
+                .thenCompose(response -> {
+                    long leftNanos = TimeUnit.MILLISECONDS.toNanos(AWAIT_COMMITS_MS) - (System.nanoTime() - began);
+                    return exchange.onLoop(spread(exchange)
+                            .thenApply(known -> response)
+                            .completeOnTimeout(response, leftNanos, TimeUnit.NANOSECONDS));
+                });
     }
 
     /** After the response the members may ask any node for their list. Different lists would give a queue two owners. */

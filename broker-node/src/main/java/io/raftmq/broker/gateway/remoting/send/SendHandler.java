@@ -128,9 +128,10 @@ final class SendHandler implements CommandHandler {
                 exchange.connection().clientId());
         CopyRecorder recorder =
                 CopyRecorder.ofSend(context.node(), exchange, header).orElse(null);
-        // Nobody repeats a one-way send, or learns that it has failed.
-        LeaderWait wait =
-                exchange.request().isOneWay() ? LeaderWait.until(Long.MAX_VALUE, false) : LeaderWait.unknownDeadline();
+        // Nobody repeats a one-way send, or learns that it has failed. But too many would block the connection.
+        LeaderWait wait = exchange.request().isOneWay() && exchange.connection().hasRoomToSpare()
+                ? LeaderWait.until(Long.MAX_VALUE, false)
+                : LeaderWait.unknownDeadline();
         CompletableFuture<Send.Stored> result = SendAttempt.suits(exchange, header, send)
                 ? new SendAttempt(context, unanswered, exchange, header, send).store()
                 : context.sender().send(send, exchange.givenUp(header.bornMs()), wait);

@@ -200,6 +200,11 @@ public final class ClientConnection {
         var unused = channel.close();
     }
 
+    /** See {@link Connection#hasRoomToSpare}. */
+    public boolean hasRoomToSpare() {
+        return limits.hasRoomToSpare();
+    }
+
     /** Counts a request against the connection's and the node's limits; false if the node's memory is full. */
     boolean take(int bytes) {
         return limits.take(bytes);
