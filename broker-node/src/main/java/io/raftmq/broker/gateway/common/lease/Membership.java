@@ -345,17 +345,29 @@ final class Membership {
     }
 
     private CompletableFuture<Boolean> catchUp(long version) {
-        boolean behind = client.image().group(group).map(ConsumerGroup::version).orElse(0L) < version
-                || wanted.entrySet().stream().anyMatch(each -> version(each.getKey(), each.getValue()) == 0);
-        return needsAttempts || behind ? newestImage(MAX_CATCH_UPS).thenCompose(this::setAttempts) : DONE;
+        return needsAttempts || isBehind(version)
+                ? imageWith(version, MAX_CATCH_UPS).thenCompose(this::setAttempts)
+                : DONE;
     }
 
-    /** The leader has just accepted the subscription, so a node that lags gets about as long as that request had. */
-    private CompletableFuture<MetadataImage> newestImage(int attempts) {
-        return client.catchUp()
-                .exceptionallyCompose(thrown -> attempts > 1 && client.isOpen()
-                        ? newestImage(attempts - 1)
-                        : CompletableFuture.failedFuture(thrown));
+    private boolean isBehind(long version) {
+        return client.image().group(group).map(ConsumerGroup::version).orElse(0L) < version
+                || wanted.entrySet().stream().anyMatch(each -> version(each.getKey(), each.getValue()) == 0);
+    }
+
+    /**
+     * The leader has just accepted the subscription, so a node that lags gets about as long as that request had. While the metadata
+     * keeps changing, such a node never has the newest image; one with the subscription is enough.
+     */
+    private CompletableFuture<MetadataImage> imageWith(long version, int attempts) {
+        return client.catchUp().exceptionallyCompose(thrown -> {
+            if (!isBehind(version)) {
+                return CompletableFuture.completedFuture(client.image());
+            }
+            return attempts > 1 && client.isOpen()
+                    ? imageWith(version, attempts - 1)
+                    : CompletableFuture.failedFuture(thrown);
+        });
     }
 
     /** A group that the consumer creates gets its profile's number of attempts, unless an operator has configured it. */
