@@ -221,6 +221,9 @@ class DiskSpaceTest {
         setThresholds(2, 1, 100);
         cluster.stop(1);
         send("orders", 84);
+        Nodes.await(
+                "node 2 has measured its disk",
+                () -> cluster.node(2).view().disk().isShort());
 
         try (BrokerNode returned = Nodes.start(Nodes.config(1, cluster.directory(1), cluster.settings(1)))) {
             Nodes.await(

@@ -70,6 +70,15 @@ final class FollowerPause implements AppendGate {
         if (pause != null) {
             return nanos.getAsLong() - pause.confirmedNanos() > CONFIRM_NANOS;
         }
+        if (committed && !wouldCauseTrim && disks.hasPeerReports()) {
+            // A catch-up can fill the disk between a peer's report and the next review.
+            MetadataImage now = image.get();
+            if (now.partition(id)
+                    .filter(partition -> wouldBeTrimmed(partition, now))
+                    .isPresent()) {
+                wouldCauseTrim = true;
+            }
+        }
         if (mustPause(
                 id,
                 committed,
@@ -114,16 +123,7 @@ final class FollowerPause implements AppendGate {
     void review() {
         MetadataImage now = image.get();
         wouldCauseTrim = disks.hasPeerReports()
-                && now.partitions().values().stream()
-                        .anyMatch(partition -> others(
-                                                partition, node -> node.status().getBytesToFree() > 0)
-                                        == partition.replicas().size() / 2
-                                && partition.touches(disks.nodeId())
-                                && now.topic(partition.id().topicUid())
-                                        .map(Topic::config)
-                                        .filter(config -> config.mayDeleteConsumed()
-                                                && !config.localRetention().isOn())
-                                        .isPresent());
+                && now.partitions().values().stream().anyMatch(partition -> wouldBeTrimmed(partition, now));
         pauses.entrySet()
                 .removeIf(each -> !mustPause(
                         each.getKey(),
@@ -150,6 +150,18 @@ final class FollowerPause implements AppendGate {
                             ? "replicas that no quorum needs are paused until there is room"
                             : "no replica is paused any more");
         }
+    }
+
+    /** Whether the partition would lose messages early if this node, too, were short of space. */
+    private boolean wouldBeTrimmed(Partition partition, MetadataImage now) {
+        return others(partition, node -> node.status().getBytesToFree() > 0)
+                        == partition.replicas().size() / 2
+                && partition.touches(disks.nodeId())
+                && now.topic(partition.id().topicUid())
+                        .map(Topic::config)
+                        .filter(config -> config.mayDeleteConsumed()
+                                && !config.localRetention().isOn())
+                        .isPresent();
     }
 
     Set<GroupId> paused() {
