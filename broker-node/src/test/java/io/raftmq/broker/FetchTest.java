@@ -159,6 +159,7 @@ class FetchTest {
     }
 
     @Test
+    @Tag("realtime") // measures memory; on virtual time no event loop runs while a reader thread copies
     void whoReadsNothingTakesNoMemory() throws Exception {
         int answers = 60;
         long uid = node.createTopic("unread");

@@ -96,7 +96,8 @@ final class HttpWorker {
                         .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
-        if (response.body().contains("WRONG_GROUP_MODE")) {
+        // A new metadata leader waits one session timeout before it lets a group change its mode.
+        if (response.body().contains("WRONG_GROUP_MODE") || response.body().contains("has live members; retry")) {
             throw new WrongModeException(response.body());
         }
         if (response.statusCode() / 100 != 2) {
