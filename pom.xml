@@ -106,7 +106,11 @@
     <test.job />
     <!-- The flags for virtual time; see docs/simulation.md. Identity hash codes and pool sizes must not depend on the host. -->
     <simulation.jar>${maven.multiModuleProjectDirectory}/chaos-tests/simulation/target/agent.jar</simulation.jar>
-    <simulation.flags>"-Xbootclasspath/a:${simulation.jar}" "-javaagent:${simulation.jar}" -XX:+UnlockExperimentalVMOptions -XX:hashCode=3 -XX:ActiveProcessorCount=2</simulation.flags>
+    <simulation.flags>"-Xbootclasspath/a:${simulation.jar}" "-javaagent:${simulation.jar}" -XX:+UnlockExperimentalVMOptions -XX:hashCode=3 -XX:ActiveProcessorCount=2 -Dsimulation.seed=${simulation.seed} -Dsimulation.epoch=${simulation.epoch} -Dsimulation.trace=${simulation.trace}</simulation.flags>
+    <!-- The agent reads these before Surefire sets system properties. Empty means its default. -->
+    <simulation.seed />
+    <simulation.epoch />
+    <simulation.trace />
     <!-- Set by the profile "virtual". -->
     <test.agent />
     <!-- The first tier's tests use one core each and no fixed port, so two JVMs run them. -->
