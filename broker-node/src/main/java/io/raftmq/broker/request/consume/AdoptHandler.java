@@ -77,6 +77,12 @@ final class AdoptHandler implements ApiHandler<AdoptRequest> {
     private static void enclose(
             Call call, LeaderContext leader, AdoptRequest request, ByteBuffer batch, ConsumerGroup group) {
         if (!request.getDead() && group.mode() != GroupMode.SHARED) {
+            if (group.classic()) {
+                // Classic consumers read their retries themselves, so this node or the sender has stale metadata.
+                call.fail(
+                        Failures.of(ErrorCode.BUSY, "this node knows group " + group.name() + " as classic", RETRY_MS));
+                return;
+            }
             call.fail(ErrorCode.MESSAGE_GONE, "the original is past retention, and the group reads by offset");
             return;
         }
