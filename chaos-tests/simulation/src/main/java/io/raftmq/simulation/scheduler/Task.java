@@ -68,12 +68,16 @@ public final class Task {
 
     void giveTurn() {
         Thread monitor = joining;
-        turn = true;
         if (monitor != null) {
+            // Otherwise the joiner could go on while it holds the monitor, and wait for this thread's exit.
             synchronized (monitor) {
+                turn = true;
                 monitor.notifyAll();
             }
-        } else if (thread != Thread.currentThread()) {
+            return;
+        }
+        turn = true;
+        if (thread != Thread.currentThread()) {
             Jdk.unpark(thread);
         }
     }
