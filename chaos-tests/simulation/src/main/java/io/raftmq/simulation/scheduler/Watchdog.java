@@ -40,7 +40,7 @@ public final class Watchdog implements Runnable {
         thread.start();
     }
 
-    /** Whether an evicted thread has got its monitor and is on its way back. The clock waits for it. */
+    /** Whether an evicted thread has acquired its monitor and has yet to rejoin. The clock waits for it. */
     static boolean evictedThreadRuns() {
         for (int i = BLOCKED.size() - 1; i >= 0; i--) {
             if (!BLOCKED.get(i).evicted) {

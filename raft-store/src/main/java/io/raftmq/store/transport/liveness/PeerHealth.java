@@ -56,7 +56,7 @@ final class PeerHealth {
         return nowNanos - lastTurnNanos > unreadNanos && nowNanos - lastHeardNanos > unreadNanos;
     }
 
-    /** This process was paused, so the peer's silence starts anew. A suspect stays one until it is heard. */
+    /** This process was paused, so the peer's timeout restarts. A suspect peer stays suspect until it responds. */
     void onResume(long nowNanos) {
         lastHeardNanos = nowNanos;
         lastTurnNanos = nowNanos;
