@@ -11,7 +11,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -125,17 +124,22 @@ final class GuardedStore implements ObjectStore {
         });
     }
 
+    /** @throws ObjectRefusedException if the store refuses this object while it returns the marker */
     @Override
     public byte @Nullable [] get(String key, long offset, int limit) throws IOException {
+        Request<ObjectRead> request = store -> ObjectRead.of(store, key, offset, limit);
         return run(Access.READ, store -> {
-                    byte[] content = store.get(key, offset, limit);
-                    if (content == null) {
+                    ObjectRead read = request.run(store);
+                    if (!read.isFound()) {
                         marker.verify(store);
-                        content = store.get(key, offset, limit); // it may have been mounted just now
+                        read = request.run(store); // it may have been mounted just now
                     }
-                    return Optional.ofNullable(content);
+                    if (read.isRefused()) {
+                        marker.verify(store);
+                    }
+                    return read;
                 })
-                .orElse(null);
+                .content();
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.raftmq.client.objectstore.Sha256;
 import io.raftmq.client.objectstore.StoreSettings;
 import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
 import java.io.IOException;
 import java.util.HexFormat;
@@ -116,6 +117,11 @@ public final class TierStore {
     /** Wraps the store for each request, so that tests can inject faults. */
     public void intercept(UnaryOperator<ObjectStore> wrapper) {
         store.intercept(wrapper);
+    }
+
+    /** A partition's name for messages, such as {@code orders/0}. */
+    public String nameOf(GroupId id) {
+        return image.get().topic(id.topicUid()).map(Topic::name).orElse("(deleted)") + "/" + id.partition();
     }
 
     /** Holds all objects of a partition. */
