@@ -22,6 +22,7 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.ids.MessageIds;
 import io.raftmq.client.wire.ids.OffsetId;
 import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
 import io.raftmq.meta.record.FeatureLevel;
@@ -250,6 +251,25 @@ class ClassicDeadLettersTest {
         assertThat(letters()).extracting(DeadLetter::messageId).containsExactly(id(0), id(1));
     }
 
+    /** After a failover, an orderly consumer can give up on a message twice. */
+    @Test
+    void aRepeatedCopyOfADeletedMessageGetsNoSecondLetter() throws Exception {
+        join("repeated", 4, true);
+        commit(name, 4);
+        admin.trimTopic(name, admin.previewTrim(new TopicPartition(name, 0), 4).plan());
+        // The first copy names no original, so it borrows offset 0. That must not hide the real message 0.
+        send(ownCopy("unknown").body("borrowed"));
+        for (int offset : List.of(2, 2, 0)) {
+            send(ownCopy(MessageIds.ofPlace(uid(name), 0, offset)).body("message " + offset));
+        }
+
+        assertThat(letters())
+                .extracting(letter -> letter.message().bodyAsString())
+                .containsExactly("borrowed", "message 2", "message 0");
+        assertThat(admin.groupLedger(name).counts(name).of(GroupLedger.Part.DEAD_LETTERED))
+                .isEqualTo(3);
+    }
+
     @Test
     void aSkipAfterAResetPassesAMessageThatAlsoWaitsForARetry() throws Exception {
         joinWithRetryTopic("rewound", 2);
@@ -303,6 +323,10 @@ class ClassicDeadLettersTest {
                     .isEqualTo(offset % 2 == 0 ? Place.FILTERED : Place.COMMITTED);
         }
         assertThat(place(40)).isEqualTo(Place.SKIPPED);
+    }
+
+    private Message.Builder ownCopy(String uniqueId) {
+        return Message.builder("%DEAD%" + name).uniqueId(uniqueId).property("RETRY_TOPIC", name);
     }
 
     private static Message.Builder twin(String topic, String tenant) {

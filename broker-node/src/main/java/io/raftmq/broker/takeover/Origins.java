@@ -15,6 +15,8 @@ import io.raftmq.client.wire.ids.OffsetId;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.FindMessagesRequest;
 import io.raftmq.client.wire.proto.FindMessagesResponse;
+import io.raftmq.client.wire.proto.ListDeadLettersRequest;
+import io.raftmq.client.wire.proto.ListDeadLettersResponse;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.meta.model.ConsumerGroup;
@@ -73,6 +75,26 @@ final class Origins {
                         denied.contains(claimed)
                                 ? "its sender may not receive from its topic"
                                 : "its topic does not exist"));
+    }
+
+    /** Whether a deleted original already has a dead letter. Another message may have borrowed its offset, so they are compared. */
+    boolean hasLetter(ConsumerGroup group, Origin origin, MessageRecord copy) {
+        if (origin.offset() < 0) {
+            return false;
+        }
+        ListDeadLettersRequest request = ListDeadLettersRequest.newBuilder()
+                .setGroup(group.name())
+                .setTopicUid(origin.partition().topicUid())
+                .setPartition(origin.partition().partition())
+                .setFromLetterOf(origin.offset())
+                .setMaxLetters(1)
+                .setMaxBytes(1)
+                .build();
+        Response<ListDeadLettersResponse> page = calls.call(Request.of(ApiKey.LIST_DEAD_LETTERS, request));
+        return page.header().getLettersList().stream().anyMatch(letter -> letter.getOffset() == origin.offset())
+                && Copies.decode(page.header().getBatchesList(), page.payload()).stream()
+                        .map(StoredRecord::message)
+                        .anyMatch(message -> isOriginal(origin.partition(), origin.offset(), message, copy));
     }
 
     /** A copy that a client made itself, or that was migrated, has no usable offset id, and is looked up by its unique key. */
@@ -155,8 +177,12 @@ final class Origins {
     }
 
     private static boolean isOriginal(GroupId partition, StoredRecord stored, MessageRecord copy) {
-        return Copies.uniqueKey(partition, stored.offset(), stored.message()).equals(copy.uniqueId())
-                && Arrays.equals(stored.message().body(), copy.body());
+        return isOriginal(partition, stored.offset(), stored.message(), copy);
+    }
+
+    private static boolean isOriginal(GroupId partition, long offset, MessageRecord message, MessageRecord copy) {
+        return Copies.uniqueKey(partition, offset, message).equals(copy.uniqueId())
+                && Arrays.equals(message.body(), copy.body());
     }
 
     private ListOffsetsResponse bounds(GroupId partition) {

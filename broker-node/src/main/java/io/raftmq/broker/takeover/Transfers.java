@@ -57,6 +57,9 @@ final class Transfers {
             if (dead && group.classic() && !isListed(group, origin.partition())) {
                 throw new CallFailedException(ErrorCode.MESSAGE_GONE, "the group does not consume its topic");
             }
+            if (dead && !request.getResent() && !origin.stored() && origins.hasLetter(group, origin, copy)) {
+                return;
+            }
             request.setTopicUid(origin.partition().topicUid())
                     .setPartition(origin.partition().partition())
                     .setOffset(origin.offset());

@@ -54,6 +54,13 @@ public final class DeadLetterQueues {
         return found == null ? 0 : found.deadLetters().next();
     }
 
+    /** The number of the latest letter at that offset of the partition; the next letter's if there is none. */
+    public long numberAt(String group, long offset) {
+        DeadLetterIndex index = places.lettersOf(group);
+        DeadLetter letter = index == null || offset < 0 ? null : index.letterOf(offset);
+        return letter == null ? end(group) : letter.number();
+    }
+
     /** Those of the numbered letters that are still there. */
     public List<DeadLetter> find(String group, Collection<Long> numbers) {
         DeadLetterIndex index = places.lettersOf(group);

@@ -56,13 +56,14 @@ final class ListDeadLettersHandler implements ApiHandler<ListDeadLettersRequest>
 
     /** Letters whose messages are lost are listed only without messages. */
     private static List<DeadLetter> readable(LeaderContext leader, ListDeadLettersRequest request) {
-        return leader.machine()
-                .deadLetters()
-                .scan(
-                        request.getGroup(),
-                        request.getFromNumber(),
-                        request.getMaxLetters(),
-                        letter -> request.getMaxBytes() <= 0 || !leader.isLost(DeadLetterQueues.entryOf(letter)));
+        DeadLetterQueues queues = leader.machine().deadLetters();
+        return queues.scan(
+                request.getGroup(),
+                request.hasFromLetterOf()
+                        ? queues.numberAt(request.getGroup(), request.getFromLetterOf())
+                        : request.getFromNumber(),
+                request.getMaxLetters(),
+                letter -> request.getMaxBytes() <= 0 || !leader.isLost(DeadLetterQueues.entryOf(letter)));
     }
 
     private void answer(Call call, LeaderContext leader, ListDeadLettersRequest request) {

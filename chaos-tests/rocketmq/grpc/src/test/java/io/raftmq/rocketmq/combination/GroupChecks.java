@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,7 +38,7 @@ final class GroupChecks {
     private final GroupLedger.Counts counts;
     private final List<TrackedMessage> messages;
     private final Map<String, Long> stored;
-    private final Set<String> deadLetters;
+    private final Map<String, Long> deadLetters;
     private final List<String> violations = new ArrayList<>();
 
     /** Waits until the group has settled, and reports all its violations. */
@@ -88,8 +87,7 @@ final class GroupChecks {
             stored = found.collect(Collectors.groupingBy(MessageView::bodyAsString, Collectors.counting()));
         }
         deadLetters = cluster.admin().deadLetters(plan.name(), DeadLetterFilter.all(), null, 1_000).letters().stream()
-                .map(letter -> letter.message().bodyAsString())
-                .collect(Collectors.toSet());
+                .collect(Collectors.groupingBy(letter -> letter.message().bodyAsString(), Collectors.counting()));
     }
 
     private void checkAll() {
@@ -218,8 +216,24 @@ final class GroupChecks {
                 case UNKNOWN -> excuses.mayBeUnknown(message, firstDelivery);
                 default -> false;
             });
+            if (part == Part.DEAD_LETTERED) {
+                bound += messages.stream().mapToLong(this::unmatchedLetters).sum();
+            }
             require(counts.of(part) <= bound, "the ledger should have at most " + bound + " " + part + ": " + counts);
         }
+    }
+
+    /**
+     * A consumer's own copy names its original only by a RocketMQ producer's id, which two messages can share. Once the original is
+     * deleted, a repeated failure cannot be told from a second message, so both letters are kept and counted.
+     */
+    private long unmatchedLetters(TrackedMessage message) {
+        boolean ambiguous = plan.has(Feature.RETENTION)
+                && plan.anyConsumer(ConsumerKind::isClassic)
+                && (message.protocol == Protocol.CLASSIC || message.protocol == Protocol.GRPC);
+        return ambiguous
+                ? Math.min(deadLetters.getOrDefault(message.body(), 1L), excuses.maxSuccesses(message)) - 1
+                : 0;
     }
 
     private long found(TrackedMessage message) {
@@ -245,7 +259,7 @@ final class GroupChecks {
     }
 
     private boolean isDead(TrackedMessage message) {
-        return deadLetters.contains(message.body());
+        return deadLetters.containsKey(message.body());
     }
 
     private void none(String what, Predicate<TrackedMessage> which) {
