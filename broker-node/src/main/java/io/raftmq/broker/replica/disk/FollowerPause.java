@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -44,7 +45,7 @@ final class FollowerPause implements AppendGate {
     private final Map<GroupId, Pause> pauses = new ConcurrentHashMap<>();
 
     /** Whether messages would be deleted early if this node, too, were short. */
-    private volatile boolean wouldCauseTrim;
+    private final AtomicBoolean wouldCauseTrim = new AtomicBoolean();
 
     private boolean logged;
 
@@ -70,13 +71,13 @@ final class FollowerPause implements AppendGate {
         if (pause != null) {
             return nanos.getAsLong() - pause.confirmedNanos() > CONFIRM_NANOS;
         }
-        if (committed && !wouldCauseTrim && disks.hasPeerReports()) {
+        if (committed && !wouldCauseTrim.get() && disks.hasPeerReports()) {
             // A catch-up can fill the disk between a peer's report and the next review.
             MetadataImage now = image.get();
             if (now.partition(id)
                     .filter(partition -> wouldBeTrimmed(partition, now))
                     .isPresent()) {
-                wouldCauseTrim = true;
+                wouldCauseTrim.set(true);
             }
         }
         if (mustPause(
@@ -91,7 +92,7 @@ final class FollowerPause implements AppendGate {
     }
 
     private long margin() {
-        return wouldCauseTrim ? disk.inFlightMargin() : 0;
+        return wouldCauseTrim.get() ? disk.inFlightMargin() : 0;
     }
 
     private boolean mustPause(GroupId id, boolean committed, boolean fitsRoom, boolean fitsLog) {
@@ -113,7 +114,7 @@ final class FollowerPause implements AppendGate {
         }
         // A node that is short already, or whose peers are being trimmed, needs the trims that are ahead in the log.
         return committed
-                && wouldCauseTrim
+                && wouldCauseTrim.get()
                 && !disk.isShort()
                 && others(partition, node -> !node.isAmple()) <= minority
                 && others(partition, node -> !node.isFull()) > minority;
@@ -121,9 +122,13 @@ final class FollowerPause implements AppendGate {
 
     /** Ends the pauses that have lost their reason, and extends those that leaders confirm. Called by one thread. */
     void review() {
+        boolean before = wouldCauseTrim.get();
         MetadataImage now = image.get();
-        wouldCauseTrim = disks.hasPeerReports()
-                && now.partitions().values().stream().anyMatch(partition -> wouldBeTrimmed(partition, now));
+        // If the gate sets the flag meanwhile, it may know of a newer report.
+        wouldCauseTrim.compareAndSet(
+                before,
+                disks.hasPeerReports()
+                        && now.partitions().values().stream().anyMatch(partition -> wouldBeTrimmed(partition, now)));
         pauses.entrySet()
                 .removeIf(each -> !mustPause(
                         each.getKey(),

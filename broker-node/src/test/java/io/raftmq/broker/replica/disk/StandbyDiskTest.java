@@ -38,7 +38,7 @@ class StandbyDiskTest {
         assertThat(TierPressure.mayAsk(STANDBY.id(), PARTITION, image())).isFalse();
     }
 
-    private static FollowerPause shortStandby(boolean complete) {
+    static DiskWatch disk(long usedGib) {
         DiskWatch disk = new DiskWatch(
                 new DiskWatch.DiskSpace() {
                     @Override
@@ -48,19 +48,23 @@ class StandbyDiskTest {
 
                     @Override
                     public long usableBytes() {
-                        return 14 * GIB;
+                        return (100 - usedGib) * GIB;
                     }
                 },
                 new BrokerConfig.Storage(GIB, -1, 4 * GIB, true, 85, 92),
-                () -> new StoreStats(1, 1, 0, 86 * GIB, 86 * GIB, 0, 12 * GIB, 0, 0, 0, 0),
+                () -> new StoreStats(1, 1, 0, usedGib * GIB, usedGib * GIB, 0, (100 - usedGib - 2) * GIB, 0, 0, 0, 0),
                 () -> 0,
                 () -> 0);
         disk.look();
-        ClusterDisks disks = new ClusterDisks(STANDBY.id(), StandbyDiskTest::image, () -> 0);
-        return new FollowerPause(disk, disks, StandbyDiskTest::image, id -> complete, () -> 0);
+        return disk;
     }
 
-    private static Node node(int id, String site) {
+    private static FollowerPause shortStandby(boolean complete) {
+        ClusterDisks disks = new ClusterDisks(STANDBY.id(), StandbyDiskTest::image, () -> 0);
+        return new FollowerPause(disk(86), disks, StandbyDiskTest::image, id -> complete, () -> 0);
+    }
+
+    static Node node(int id, String site) {
         Directory directory = new Directory(new UUID(0, id), new PeerAddress("127.0.0.1", id, 0));
         return new Node(id, List.of(directory), Endpoint.UNKNOWN, "", "", 1, true, false, 4).withSite(site);
     }
