@@ -7,6 +7,7 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
 import io.raftmq.broker.config.LoadedConfig;
 import io.raftmq.broker.monitor.log.LogLines;
+import io.raftmq.broker.tool.recovery.Consent;
 import io.raftmq.broker.tool.recovery.Coordinator;
 import io.raftmq.broker.tool.recovery.RecoveryException;
 import io.raftmq.broker.tool.recovery.RecoveryFiles;
@@ -70,6 +71,17 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--allow-empty", description = "Let partitions without a surviving copy start empty.")
     private boolean allowEmpty;
 
+    @Option(
+            names = "--allow-incomplete",
+            description = "In a cluster with sites, let copies continue that were still being made.")
+    private boolean allowIncomplete;
+
+    @Option(
+            names = "--allow-reachable",
+            description =
+                    "Proceed although a lost node's address answers, for example because a proxy holds connections open.")
+    private boolean allowReachable;
+
     @Option(names = "--wait", description = "Take part in a recovery that is run on another survivor.")
     private boolean await;
 
@@ -83,7 +95,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        boolean plans = !lost.isEmpty() || confirm || allowEmpty;
+        boolean plans = !lost.isEmpty() || confirm || allowEmpty || allowIncomplete || allowReachable;
         if ((await && report) || (plans && (await || report))) {
             throw new ParameterException(spec.commandLine(), "--wait and --report take only --config and --json");
         }
@@ -141,8 +153,12 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private void coordinate(Coordinator coordinator) {
+        if (allowReachable) {
+            coordinator.allowReachable();
+        }
+        Consent consent = new Consent(allowEmpty, allowIncomplete);
         Coordinator.Proposal proposal =
-                confirm ? coordinator.confirm(coordinator.propose(), allowEmpty) : coordinator.propose();
+                confirm ? coordinator.confirm(coordinator.propose(), consent) : coordinator.propose();
         if (!json) {
             print(RecoveryReport.text(proposal.plan()));
             if (coordinator.repairedEntries() > 0) {
@@ -151,7 +167,7 @@ final class RecoverCommand implements Callable<Integer> {
             }
         }
         if (confirm) {
-            coordinator.carryOut(proposal, allowEmpty);
+            coordinator.carryOut(proposal, consent);
         }
         Coordinator.Stage stage = confirm ? Coordinator.Stage.DONE : proposal.stage();
         print(

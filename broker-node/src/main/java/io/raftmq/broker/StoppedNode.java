@@ -112,7 +112,7 @@ final class StoppedNode implements Coordinator.Network, AutoCloseable {
 
     @Override
     public boolean answers(Endpoint address) {
-        return RemoteSurvivor.acceptsConnections(address);
+        return RemoteSurvivor.answers(address);
     }
 
     @Override

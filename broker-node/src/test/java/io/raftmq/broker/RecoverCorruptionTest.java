@@ -5,6 +5,7 @@ import static io.raftmq.broker.StoredEntry.inPartition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.tool.recovery.Consent;
 import io.raftmq.broker.tool.recovery.Coordinator;
 import io.raftmq.broker.tool.recovery.Survivor;
 import io.raftmq.client.ConsumeResult;
@@ -334,7 +335,7 @@ final class RecoverCorruptionTest {
                                 .build();
                     });
             Coordinator coordinator = new Coordinator(full, Map.of(), new TreeSet<>(), node);
-            assertThatThrownBy(() -> coordinator.carryOut(coordinator.propose(), false))
+            assertThatThrownBy(() -> coordinator.carryOut(coordinator.propose(), new Consent(false, false)))
                     .hasMessageContaining("bytes on node 1, whose log has room for 4096");
         }
     }

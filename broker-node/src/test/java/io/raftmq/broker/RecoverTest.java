@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.tool.recovery.Consent;
 import io.raftmq.broker.tool.recovery.Coordinator;
 import io.raftmq.broker.tool.recovery.Survivor;
 import io.raftmq.client.wire.ApiKey;
@@ -138,7 +139,8 @@ final class RecoverTest {
                         new Coordinator(first.survivor(), Map.of(), new TreeSet<>(Set.of(3)), only(second));
                 Coordinator.Proposal proposal = coordinator.propose();
                 Arrays.fill(writes, proposal.stage() == Coordinator.Stage.PLANNED ? 0 : 1); // the first write prepares
-                assertThatThrownBy(() -> coordinator.carryOut(proposal, true)).isInstanceOf(Crash.class);
+                assertThatThrownBy(() -> coordinator.carryOut(proposal, new Consent(true, false)))
+                        .isInstanceOf(Crash.class);
                 open.remove(crashAt[1] > crashesOfFirst ? 1 : 2).close();
             }
         } finally {

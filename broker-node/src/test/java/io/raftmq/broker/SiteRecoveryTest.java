@@ -121,7 +121,11 @@ final class SiteRecoveryTest {
             Files.move(bucket.resolve(TierStore.prefix(lagging)), dir.resolve("not-replicated"));
 
             assertThat(RecoverRun.on(cluster, 2, "--lost-nodes", "1").output()).contains("Nothing was changed");
-            assertThat(recover(2, "1"))
+            RecoverRun refused = RecoverRun.on(cluster, 2, "--lost-nodes", "1", "--confirm", "--allow-empty");
+            assertThat(refused.status()).isOne();
+            assertThat(refused.output()).contains("2 copies are incomplete", "add --allow-incomplete");
+            assertThat(RecoverRun.on(cluster, 2, "--lost-nodes", "1", "--confirm", "--allow-incomplete")
+                            .output())
                     .containsPattern(
                             "partial +0 +uncertain +2 +2 +- +the copy is incomplete; LOST: \\d+ missing entries, offsets 3-4");
             assertThat(reported(2, "uploaded").get("lostOffsets")).isEmpty();

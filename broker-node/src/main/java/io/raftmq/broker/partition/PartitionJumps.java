@@ -27,15 +27,21 @@ public final class PartitionJumps {
 
     /** @param reusesOffsets whether to record that messages at the end may be lost, which needs feature level 4 */
     public static ByteBuffer entry(boolean reusesOffsets) {
-        return entry(reusesOffsets, Map.of());
+        return entry(reusesOffsets, Map.of(), 0);
     }
 
-    /** @param rewind where all classic groups resume; empty if they stay */
-    public static ByteBuffer entry(boolean reusesOffsets, Map<String, Long> rewind) {
+    /**
+     * @param rewind where all classic groups resume; empty if they stay
+     * @param pausedMs the time of the copy's last entry, from which deadlines pause until it has a leader; 0 if they do not
+     */
+    public static ByteBuffer entry(boolean reusesOffsets, Map<String, Long> rewind, long pausedMs) {
         EntryBuilder entry = new EntryBuilder(0, 0, 0);
         entry.add(new PartitionRecord.SkipNumbers(NUMBERS));
         if (reusesOffsets) {
             entry.add(new RestoreRecord.ReuseOffsets());
+        }
+        if (pausedMs > 0) {
+            entry.add(new RestoreRecord.PauseDeadlines(pausedMs));
         }
         if (!rewind.isEmpty()) {
             entry.add(new RestoreRecord.RewindClassic(rewind));

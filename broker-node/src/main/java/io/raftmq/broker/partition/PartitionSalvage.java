@@ -127,6 +127,11 @@ public final class PartitionSalvage {
         return loaded.state.head.held().nextId();
     }
 
+    /** As of the last replayed entry. */
+    public long groupTimeMs() {
+        return loaded.state.head.groupTimeMs();
+    }
+
     private void applyUnchanged(PartitionRecord record, PartitionState.At at, Changes changes) {
         loaded.state.apply(record, at, changes);
         ReplayAfterGap.noteKeys(loaded.state, record, at.timeMs(), keys);

@@ -56,7 +56,7 @@ final class ApiRules {
         // METADATA tells everybody of the nodes, and of the topics that he may send to or receive from: its handler
         // sees to it.
         rule(Who.USER, ApiKey.METADATA, ApiKey.INIT_PRODUCER);
-        rule(Who.LOCAL_ADMINISTRATOR, ApiKey.PROMOTE_SITE);
+        rule(Who.LOCAL_ADMINISTRATOR, ApiKey.PROMOTE_SITE, ApiKey.DESCRIBE_SITE);
         sending();
         reading();
         consuming();

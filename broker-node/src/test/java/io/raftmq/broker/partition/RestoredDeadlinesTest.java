@@ -12,6 +12,7 @@ import io.raftmq.client.wire.proto.RestoreSurveyRequest;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A partition is restored eight days after its backup. Dead letters are kept for an hour here. */
@@ -52,6 +53,22 @@ class RestoredDeadlinesTest {
             open.add(p.machine.waiting().openTransactions());
         }
         assertThat(open).containsExactly(2, 1, 1, 0);
+    }
+
+    @Test
+    void aPromotionOfAnOldCopyKeepsItsTransactionsMessagesAndDeadLetters() {
+        bury();
+        begin(4 * HOUR);
+        p.machine.stopLeading();
+        p.term += PartitionJumps.TERMS;
+        p.commit(PartitionJumps.entry(true, Map.of(), p.machine.groupTimeMs()), p.term);
+        pass(AWAY);
+        pass(HOUR - 1);
+        assertKept(1);
+        pass(3 * HOUR);
+        assertThat(p.machine.waiting().openTransactions()).isOne();
+        pass(1);
+        assertThat(p.machine.waiting().openTransactions()).isZero();
     }
 
     @Test

@@ -13,6 +13,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftmq.client.Message;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -22,8 +24,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the JSON objects that {@code consume --json}, {@code dump} and {@code dlq export} print. They may be indented, or in arrays. */
 final class JsonMessages {
-    private static final List<String> FIELDS =
-            List.of("body", "bodyBase64", "tag", "keys", "properties", "messageGroup", "uniqueId", "flag", "priority");
+    private static final List<String> FIELDS = List.of(
+            "body",
+            "bodyBase64",
+            "tag",
+            "keys",
+            "properties",
+            "messageGroup",
+            "uniqueId",
+            "flag",
+            "priority",
+            "deliverAt");
     /** They describe the stored original. */
     private static final Set<String> NOT_COPIED = Set.of(
             "id",
@@ -86,8 +97,8 @@ final class JsonMessages {
         for (Map.Entry<String, JsonNode> field : object.properties()) {
             if (field.getKey().equals("type") && object.has("topicUid")) {
                 require(
-                        field.getValue().asText().equals("message"),
-                        "only a dump's lines of the type message can be sent");
+                        Set.of("message", "timer").contains(field.getValue().asText()),
+                        "only a dump's lines of the types message and timer can be sent");
             } else if (!FIELDS.contains(field.getKey()) && !NOT_COPIED.contains(field.getKey())) {
                 throw new IOException("unknown field '" + field.getKey() + "'; a message has " + FIELDS);
             }
@@ -97,6 +108,7 @@ final class JsonMessages {
                 .tag(text(object, "tag"))
                 .messageGroup(text(object, "messageGroup"))
                 .uniqueId(text(object, "uniqueId"))
+                .deliverAt(time(object, "deliverAt"))
                 .flag(integer(object, "flag"))
                 .priority(integer(object, "priority"));
         JsonNode keys = object.path("keys");
@@ -142,6 +154,17 @@ final class JsonMessages {
     private static @Nullable String text(JsonNode object, String name) throws IOException {
         require(!object.hasNonNull(name) || object.path(name).isTextual(), "'" + name + "' must be a string");
         return object.path(name).textValue();
+    }
+
+    private static @Nullable Instant time(JsonNode object, String name) throws IOException {
+        String text = text(object, name);
+        try {
+            return text == null
+                    ? null
+                    : Instant.ofEpochMilli(Instant.parse(text).toEpochMilli());
+        } catch (DateTimeParseException | ArithmeticException e) {
+            throw new IOException("'" + name + "' must be a time such as 2026-01-31T12:00:00Z", e);
+        }
     }
 
     private static int integer(JsonNode object, String name) throws IOException {

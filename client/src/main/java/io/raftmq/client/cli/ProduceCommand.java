@@ -282,7 +282,8 @@ final class ProduceCommand implements Callable<Integer> {
 
     /** An option replaces what the message has, except that keys are added. */
     private Message withOptions(Message.Builder message, @Nullable Instant due) {
-        message.partitionKey(partitionKey).timeToLive(timeToLive).deliverAt(due);
+        message.partitionKey(partitionKey).timeToLive(timeToLive);
+        Optional.ofNullable(due).ifPresent(message::deliverAt);
         if (!keepPartition) {
             message.partition(partition);
         }

@@ -21,14 +21,17 @@ import picocli.CommandLine.Parameters;
         name = "promote",
         description = {
             "Makes the standby site active after the loss of the active one. What was not copied yet is lost.",
-            "Refused while the other site answers. The site's nodes restart by themselves, also to print the plan."
+            "It also makes the remaining site active if the other is lost during a switch.",
+            "Refused while the other site answers this command or a node. The site's nodes restart by themselves, also to print the plan."
                     + " If it is interrupted, repeat it."
         },
         footer = {"", "Example: raftmq site promote west --confirm"})
 final class PromoteCommand implements Callable<Integer> {
     private final RootCommand root;
 
-    @Parameters(paramLabel = "SITE", description = "The standby site; --bootstrap must name one of its nodes")
+    @Parameters(
+            paramLabel = "SITE",
+            description = "The site that becomes active; --bootstrap must name one of its nodes")
     private String site = "";
 
     @Option(
@@ -38,6 +41,18 @@ final class PromoteCommand implements Callable<Integer> {
 
     @Option(names = "--allow-empty", description = "Let partitions without a copy in this site start empty")
     private boolean allowEmpty;
+
+    @Option(
+            names = "--allow-incomplete",
+            description =
+                    "Let copies continue that were still being made. Their gaps break the order of message groups")
+    private boolean allowIncomplete;
+
+    @Option(
+            names = "--allow-reachable",
+            description =
+                    "Proceed although the other site's addresses answer. Only if its nodes are dead behind a proxy, or no client can reach them")
+    private boolean allowReachable;
 
     @Option(
             names = "--lost-nodes",
@@ -56,13 +71,17 @@ final class PromoteCommand implements Callable<Integer> {
         Deque<ClientOptions> logins = new ArrayDeque<>();
         root.connect(logins::add).close();
         try (PromotionCalls calls = new PromotionCalls(logins.getLast())) {
-            PromotionCalls.Attempt attempt = calls.start(PromoteSiteRequest.newBuilder()
-                    .setSite(site)
-                    .setConfirm(confirm)
-                    .setAllowEmpty(allowEmpty)
-                    .addAllLostNodes(new TreeSet<>(lost))
-                    .setJson(root.json())
-                    .build());
+            PromotionCalls.Attempt attempt = calls.start(
+                    PromoteSiteRequest.newBuilder()
+                            .setSite(site)
+                            .setConfirm(confirm)
+                            .setAllowEmpty(allowEmpty)
+                            .setAllowIncomplete(allowIncomplete)
+                            .setAllowReachable(allowReachable)
+                            .addAllLostNodes(new TreeSet<>(lost))
+                            .setJson(root.json())
+                            .build(),
+                    root::warn);
             root.finish(); // the nodes' ports are expected to close from now on
             try (OnInterrupt unused = new OnInterrupt(
                     () -> root.warn(attempt.node() + " continues; repeat the command to see the result"))) {

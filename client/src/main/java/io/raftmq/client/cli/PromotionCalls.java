@@ -41,16 +41,30 @@ final class PromotionCalls implements AutoCloseable {
         }
     }
 
-    /** Starts it on the first bootstrap node that is in the site. */
-    Attempt start(PromoteSiteRequest request) throws InterruptedException {
+    /** Starts it on the first bootstrap node that is in the site, and tells it where the other site answers. */
+    Attempt start(PromoteSiteRequest request, Consumer<String> warn) throws InterruptedException {
         long start = System.nanoTime();
         for (int round = 1; ; round++) {
             List<RequestException> failures = new ArrayList<>();
+            SiteSurvey survey = new SiteSurvey(options, threads);
+            PromoteSiteRequest surveyed = request.toBuilder()
+                    .addAllAnswering(survey.answeringOutside(request.getSite()))
+                    .build();
             for (String address : options.bootstrap()) {
+                RequestException unsurveyed = survey.failure(address);
+                if (unsurveyed != null && unsurveyed.code() != FailureCode.UNKNOWN_API) {
+                    failures.add(unsurveyed);
+                    continue;
+                }
                 Endpoint node = Endpoint.parse(address);
                 try {
-                    PromoteSiteResponse response = send(node, request).header();
+                    PromoteSiteResponse response = send(node, surveyed).header();
                     requireSuccess(response);
+                    if (unsurveyed != null) {
+                        warn.accept(
+                                node
+                                        + " runs an older release: only its site's nodes check that the other is down, and it ignores --allow-reachable and promotes incomplete copies");
+                    }
                     return new Attempt(node, response.getAttempt());
                 } catch (RequestException e) {
                     failures.add(e);

@@ -80,7 +80,7 @@ final class Reachability implements AutoCloseable {
         }
     }
 
-    private static void inBackground(Runnable task) {
+    static void inBackground(Runnable task) {
         Thread thread = new Thread(task, "probe");
         thread.setDaemon(true);
         thread.start();

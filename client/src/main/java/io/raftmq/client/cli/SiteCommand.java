@@ -8,9 +8,14 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.admin.SiteCalls;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.doctor.SiteStatus;
+import io.raftmq.client.doctor.StalledSwitch;
 import io.raftmq.client.ops.json.SiteJson;
 import io.raftmq.client.wire.proto.MetadataResponse;
+import io.raftmq.client.wire.proto.NodeInfo;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,6 +30,9 @@ import picocli.CommandLine.Parameters;
         footer = {"", "Examples:", "  raftmq site status", "  raftmq site switch b"})
 final class SiteCommand {
     private static final long POLL_MILLIS = 500;
+
+    /** How long a switch may stand still while a site is down. Going back from a dead site can still succeed. */
+    private static final Duration STALL = Duration.ofSeconds(15);
 
     private final RootCommand root;
 
@@ -55,23 +63,26 @@ final class SiteCommand {
             @Option(names = "--no-wait", description = "Return once the switch has begun") boolean noWait,
             @Mixin Confirmation confirmation)
             throws IOException, InterruptedException {
+        Optional<String> stalled;
         try (RaftMqClient client = root.connect()) {
             SiteCalls sites = SiteCalls.of(client.admin());
             if (sites.roles().getStandbySite().equals(site)) {
                 confirmation.ask(root, "Move all leaders and clients to site " + site + "?", "nothing was moved");
             }
             boolean done = sites.switchTo(site);
-            if (!done && !noWait) {
-                await(client.admin(), site);
-                done = true;
+            stalled = done || noWait ? Optional.empty() : await(client.admin(), site);
+            if (stalled.isEmpty()) {
+                done |= !noWait;
+                root.print(Shown.of(
+                        done ? "site " + site + " is active" : "switching to site " + site,
+                        SiteJson.SWITCH.json(new SiteJson.Switch(site, done))));
+                return ExitCodes.OK;
             }
-            root.print(Shown.of(
-                    done ? "site " + site + " is active" : "switching to site " + site,
-                    SiteJson.SWITCH.json(new SiteJson.Switch(site, done))));
         } catch (RaftMqException e) {
             throw ExitCodes.of(e) == ExitCodes.UNREACHABLE ? withoutLeader(e) : e;
         }
-        return ExitCodes.OK;
+        throw new RaftMqException(
+                FailureCode.TIMED_OUT, true, false, "the switch to site " + site + " is stuck. " + stalled.get());
     }
 
     private static RaftMqException withoutLeader(RaftMqException cause) {
@@ -83,7 +94,7 @@ final class SiteCommand {
                 cause.retryable(),
                 cause.outcomeUnknown(),
                 "a switch needs both sites, but the active site does not respond or has no majority (" + detail
-                        + "). Check with raftmq site status; if that site is lost, use raftmq site promote",
+                        + "). Check with raftmq site status; if a site is lost, use raftmq site promote for the other",
                 cause);
     }
 
@@ -99,21 +110,46 @@ final class SiteCommand {
         });
     }
 
-    private void await(Admin admin, String site) throws InterruptedException {
-        MoveProgress told = null;
-        while (isSwitching(SiteCalls.of(admin).roles(), site)) {
+    /** Returns nothing once the switch has ended, or advice if it cannot. */
+    private Optional<String> await(Admin admin, String site) throws InterruptedException {
+        SiteCalls sites = SiteCalls.of(admin);
+        MoveProgress last = null;
+        long stalledSince = System.nanoTime();
+        for (MetadataResponse roles = sites.roles(); isSwitching(roles, site); roles = sites.roles()) {
             MoveProgress now = admin.moveProgress();
-            if (!now.equals(told) && !root.json()) {
+            if (!now.equals(last) && !root.json()) {
                 root.progress()
                         .println(
                                 now.done()
                                         ? "moving the metadata group"
                                         : RebalanceRun.shown(now).text());
                 root.progress().flush();
-                told = now;
             }
+            Optional<String> advice =
+                    StalledSwitch.advice(nodesOf(roles.getSwitchingFrom(), roles), nodesOf(site, roles));
+            if (advice.isEmpty() || last == null || now.queued() + now.moving() < last.queued() + last.moving()) {
+                stalledSince = System.nanoTime();
+            } else if (System.nanoTime() - stalledSince > STALL.toNanos()) {
+                return advice;
+            }
+            last = now;
             Thread.sleep(POLL_MILLIS);
         }
+        return Optional.empty();
+    }
+
+    private static SiteStatus.Site nodesOf(String site, MetadataResponse roles) {
+        List<NodeInfo> nodes = roles.getNodesList().stream()
+                .filter(node -> node.getSite().equals(site))
+                .toList();
+        return new SiteStatus.Site(
+                site,
+                site.equals(roles.getActiveSite()),
+                nodes.stream().map(NodeInfo::getId).toList(),
+                nodes.stream()
+                        .filter(node -> !node.getAlive())
+                        .map(NodeInfo::getId)
+                        .toList());
     }
 
     private static boolean isSwitching(MetadataResponse roles, String site) {

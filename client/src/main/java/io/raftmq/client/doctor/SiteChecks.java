@@ -8,6 +8,7 @@ import static io.raftmq.client.doctor.Findings.some;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Whether the standby site could take over. */
 final class SiteChecks {
@@ -20,11 +21,13 @@ final class SiteChecks {
         if (status.standby().isEmpty()) {
             return;
         } else if (!status.switchingFrom().isEmpty()) {
+            Optional<String> stalled =
+                    StalledSwitch.advice(status.sites().get(1), status.sites().get(0));
             findings.add(
-                    INFO,
+                    stalled.isPresent() ? CRITICAL : INFO,
                     "site-switch",
                     "the cluster is switching from site " + status.switchingFrom() + " to site " + status.active(),
-                    "Follow it with raftmq site switch " + status.active() + "." + PAGE);
+                    stalled.orElse("Follow it with raftmq site switch " + status.active()) + "." + PAGE);
             return;
         }
         SiteStatus.Site active = status.sites().get(0);

@@ -75,6 +75,8 @@ import io.raftmq.client.wire.proto.DescribeGroupRequest;
 import io.raftmq.client.wire.proto.DescribeGroupResponse;
 import io.raftmq.client.wire.proto.DescribePartitionRequest;
 import io.raftmq.client.wire.proto.DescribePartitionResponse;
+import io.raftmq.client.wire.proto.DescribeSiteRequest;
+import io.raftmq.client.wire.proto.DescribeSiteResponse;
 import io.raftmq.client.wire.proto.DiskStatus;
 import io.raftmq.client.wire.proto.DrainNodeRequest;
 import io.raftmq.client.wire.proto.DrainNodeResponse;
@@ -390,6 +392,8 @@ public final class ApiKey<Q extends Message, A extends Message> {
     public static final ApiKey<PromoteSiteRequest, PromoteSiteResponse> PROMOTE_SITE = api(234, NODE, AUDITED, ONCE);
     public static final ApiKey<PromotionStepRequest, PromotionStepResponse> PROMOTION_STEP =
             api(235, NODE, INTERNAL, REPEATABLE);
+    public static final ApiKey<DescribeSiteRequest, DescribeSiteResponse> DESCRIBE_SITE =
+            api(236, NODE, DATA, REPEATABLE);
     public static final ApiKey<RestoreReplicaRequest, RestoreReplicaResponse> RESTORE_REPLICA =
             api(108, NODE, DATA, ONCE);
     public static final ApiKey<TierMarker, TierMarker> MARK_TIER = api(210, METADATA_LEADER, INTERNAL, REPEATABLE);

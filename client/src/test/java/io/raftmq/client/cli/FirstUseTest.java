@@ -104,6 +104,8 @@ class FirstUseTest {
                 "{}",
                 "{'bodyBase64':'!'}",
                 "{'body':'b','flag':1.5}",
+                "{'body':'b','deliverAt':'soon'}",
+                "{'body':'b','type':'transaction','topicUid':1}",
                 "{'body':'b','priority':10}",
                 "{'body':'b'",
                 "null",

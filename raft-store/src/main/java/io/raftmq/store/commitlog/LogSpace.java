@@ -54,6 +54,11 @@ public final class LogSpace {
 
     /** False if the disk is so full that a partition cannot even store a trim. */
     public boolean takesEntries() {
-        return parts.writer().left(Urgency.ESSENTIAL) > 0;
+        return essentialBytesLeft() > 0;
+    }
+
+    /** What Raft entries may still write. They may use half of the reserve. */
+    public long essentialBytesLeft() {
+        return parts.writer().left(Urgency.ESSENTIAL);
     }
 }

@@ -197,6 +197,11 @@ public final class StoppedStore implements AutoCloseable {
         return commitLog.usage().bytesLeft();
     }
 
+    /** The bytes that a plan can write. Its entries may use the log's reserve, but the rewriting of damaged segments may not. */
+    public long roomForPlan() {
+        return bytesToFinish() > 0 ? room() : commitLog.space().essentialBytesLeft();
+    }
+
     /** The room that {@link #finish} needs for a while. */
     public long bytesToFinish() {
         return salvage.bytesToRetire();

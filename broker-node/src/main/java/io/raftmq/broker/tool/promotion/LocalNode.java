@@ -29,6 +29,11 @@ public record LocalNode(BrokerConfig config, DataDirectory directory, Access acc
         return new RecoveryFiles(config.dataDir());
     }
 
+    /** An old image may lack the sites. The nodes' second check then gets the addresses from the plan. */
+    boolean mustBeSilent(Node node, List<Integer> lost) {
+        return node.registered() && !node.site().isEmpty() && !survives(node, lost);
+    }
+
     boolean survives(Node node, List<Integer> lost) {
         return node.site().equals(site()) && !lost.contains(node.id());
     }

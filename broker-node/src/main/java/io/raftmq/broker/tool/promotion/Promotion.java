@@ -1,5 +1,6 @@
 package io.raftmq.broker.tool.promotion;
 
+import io.raftmq.broker.tool.recovery.Consent;
 import io.raftmq.broker.tool.recovery.Coordinator;
 import io.raftmq.broker.tool.recovery.Coordinator.Stage;
 import io.raftmq.broker.tool.recovery.RecoveryException;
@@ -102,7 +103,7 @@ final class Promotion implements Runnable {
             }
             return;
         }
-        PromotionRules.requirePromotable(self.id(), nodes.checks());
+        PromotionRules.requirePromotable(self.id(), request, nodes.checks());
         try {
             begin("pausing the site's nodes");
             nodes.pause();
@@ -118,6 +119,7 @@ final class Promotion implements Runnable {
                 audit.accept(true);
             }
         }
+        PromotionRules.answering(request, nodes.checks()).ifPresent(problems::add);
         if (request.getConfirm()) {
             begin("waiting for a metadata leader");
             if (currentImage().isEmpty()) {
@@ -175,16 +177,17 @@ final class Promotion implements Runnable {
         Coordinator.Proposal proposal = coordinator.propose();
         if (proposal.stage() == Stage.PLANNED) {
             nodes.checkAgain();
-            PromotionRules.requireSilence(nodes.checks());
+            PromotionRules.requireSilence(request, nodes.checks());
         }
         if (request.getConfirm()) {
-            proposal = coordinator.confirm(proposal, request.getAllowEmpty());
+            Consent consent = new Consent(request.getAllowEmpty(), request.getAllowIncomplete());
+            proposal = coordinator.confirm(proposal, consent);
             report = request.getJson()
                     ? ""
                     : RecoveryReport.text(proposal.plan()).stripTrailing(); // explains a refusal
             begin("carrying out the plan");
             carryingOut = true;
-            coordinator.carryOut(proposal, request.getAllowEmpty());
+            coordinator.carryOut(proposal, consent);
             carryingOut = false;
             if (proposal.stage() != Stage.DONE) {
                 audit.accept(false);

@@ -10,11 +10,13 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.PromoteSiteRequest;
 import io.raftmq.client.wire.proto.PromoteSiteResponse;
+import io.raftmq.store.threads.IdlePools;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,12 @@ public final class PromotionService implements AutoCloseable {
     /** Results are kept for operators who have not polled since another attempt began. */
     private static final int KEPT = 4;
 
+    /** A probe waits for its timeout, so they run in parallel. */
+    private static final int THREADS = 32;
+
+    private static final int QUEUED = 2_048;
+
+    private final ThreadPoolExecutor blocking = IdlePools.create("site-probe", THREADS, 5, QUEUED);
     private final LocalNode self;
     private final PromotionStepHandler steps;
     /** Newest first. */
@@ -36,12 +44,14 @@ public final class PromotionService implements AutoCloseable {
     public PromotionService(LocalNode self, NodePause pause) {
         this.self = self;
         this.steps = new PromotionStepHandler(
-                self, pause, () -> current().map(Promotion::id).orElse(0L));
+                self, pause, () -> current().map(Promotion::id).orElse(0L), blocking);
     }
 
     /** Adds the APIs that a node serves whether it runs, is paused or starts. */
     public ApiTable addTo(ApiTable table) {
-        return table.put(ApiKey.PROMOTE_SITE, this::handle).put(ApiKey.PROMOTION_STEP, steps);
+        return table.put(ApiKey.PROMOTE_SITE, this::handle)
+                .put(ApiKey.PROMOTION_STEP, steps)
+                .put(ApiKey.DESCRIBE_SITE, new DescribeSiteHandler(self, blocking));
     }
 
     private synchronized Optional<Promotion> current() {
@@ -106,6 +116,6 @@ public final class PromotionService implements AutoCloseable {
         if (thread != null) {
             thread.interrupt();
         }
-        steps.close();
+        blocking.shutdownNow();
     }
 }

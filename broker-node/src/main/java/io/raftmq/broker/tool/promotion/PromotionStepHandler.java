@@ -10,26 +10,21 @@ import io.raftmq.client.wire.proto.PromotionStepRequest;
 import io.raftmq.client.wire.proto.PromotionStepResponse;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.Node;
-import io.raftmq.store.threads.IdlePools;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /** PROMOTION_STEP: this node's part in a promotion. */
-final class PromotionStepHandler implements ApiHandler<PromotionStepRequest>, AutoCloseable {
-    /** A probe of a dead host waits for its timeout, so they run in parallel. */
-    private static final int THREADS = 32;
-
-    private static final int QUEUED = 2_048;
-
+final class PromotionStepHandler implements ApiHandler<PromotionStepRequest> {
     private final LocalNode self;
     private final NodePause pause;
     private final LongSupplier coordinating;
-    private final ThreadPoolExecutor probes = IdlePools.create("site-probe", THREADS, 5, QUEUED);
+    private final Executor probes;
 
-    PromotionStepHandler(LocalNode self, NodePause pause, LongSupplier coordinating) {
+    PromotionStepHandler(LocalNode self, NodePause pause, LongSupplier coordinating, Executor probes) {
+        this.probes = probes;
         this.self = self;
         this.pause = pause;
         this.coordinating = coordinating;
@@ -49,7 +44,7 @@ final class PromotionStepHandler implements ApiHandler<PromotionStepRequest>, Au
         var checked = CompletableFuture.supplyAsync(() -> describe(state), probes);
         for (Endpoint address : mustBeSilent(request)) {
             checked = checked.thenCombine(
-                    CompletableFuture.supplyAsync(() -> RemoteSurvivor.acceptsConnections(address), probes),
+                    CompletableFuture.supplyAsync(() -> RemoteSurvivor.answers(address), probes),
                     (response, answers) -> answers ? response.addAnswering(address.toString()) : response);
         }
         var unused = checked.whenComplete((response, thrown) -> {
@@ -73,18 +68,12 @@ final class PromotionStepHandler implements ApiHandler<PromotionStepRequest>, Au
     private Set<Endpoint> mustBeSilent(PromotionStepRequest request) {
         Set<Endpoint> addresses = new LinkedHashSet<>();
         for (Node node : self.access().image().nodes().values()) {
-            // An old image may lack the sites. The second check then gets the addresses from the plan.
-            if (node.registered() && !node.site().isEmpty() && !self.survives(node, request.getLostNodesList())) {
+            if (self.mustBeSilent(node, request.getLostNodesList())) {
                 addresses.add(node.client());
                 addresses.add(node.raft());
             }
         }
         request.getAddressesList().forEach(address -> addresses.add(Endpoint.parse(address)));
         return addresses;
-    }
-
-    @Override
-    public void close() {
-        probes.shutdownNow();
     }
 }

@@ -2,7 +2,6 @@ package io.raftmq.broker.tool.recovery;
 
 import io.raftmq.client.wire.proto.RecoveryGroup;
 import io.raftmq.client.wire.proto.RecoveryNode;
-import io.raftmq.client.wire.proto.RecoveryOutcome;
 import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.client.wire.proto.RecoveryStatus;
 import io.raftmq.client.wire.proto.RecoverySurvey;
@@ -32,7 +31,7 @@ public final class Coordinator {
     public interface Network {
         Survivor survivorAt(Endpoint client);
 
-        /** Whether anything accepts connections there. */
+        /** Whether a node may be alive there. */
         boolean answers(Endpoint address);
     }
 
@@ -55,6 +54,7 @@ public final class Coordinator {
     private final SortedMap<Integer, RecoveryStatus> statuses = new TreeMap<>();
     private final Map<Integer, RecoveryException> failures = new HashMap<>();
     private long repaired;
+    private boolean probesLostNodes = true;
 
     /**
      * Surveys every node that is not named as lost.
@@ -122,6 +122,11 @@ public final class Coordinator {
                 lost.addAll(last.getLostNodesList());
             }
         }
+    }
+
+    /** The operator vouches that the lost nodes serve no client, whatever answers at their addresses. */
+    public void allowReachable() {
+        probesLostNodes = false;
     }
 
     /** Lets the waiting survivors go, after a preview or a refusal. */
@@ -241,9 +246,9 @@ public final class Coordinator {
     }
 
     /** To be called once the operator has confirmed. Makes the repairs that cannot be undone, so the result may lose less. */
-    public Proposal confirm(Proposal proposal, boolean allowEmpty) {
+    public Proposal confirm(Proposal proposal, Consent consent) {
         boolean willRun = proposal.stage() == Stage.PLANNED
-                && (allowEmpty || emptyPartitions(proposal.plan()) == 0)
+                && consent.objections(proposal.plan()).isEmpty()
                 && statuses.values().stream().allMatch(status -> status.getNeededBytes() <= status.getRoomBytes());
         if (!willRun) {
             return proposal;
@@ -270,12 +275,6 @@ public final class Coordinator {
         return !changed.isEmpty();
     }
 
-    private static long emptyPartitions(RecoveryPlan plan) {
-        return plan.getGroupsList().stream()
-                .filter(group -> group.getOutcome() == RecoveryOutcome.RECOVERY_EMPTY)
-                .count();
-    }
-
     private Survivor survivor(int node) {
         return Objects.requireNonNull(survivors.get(node));
     }
@@ -292,14 +291,12 @@ public final class Coordinator {
         }
     }
 
-    /** @param allowEmpty whether partitions without a usable copy may start empty */
-    public void carryOut(Proposal proposal, boolean allowEmpty) {
+    public void carryOut(Proposal proposal, Consent consent) {
         RecoveryPlan plan = proposal.plan();
         if (proposal.stage() == Stage.PLANNED) {
-            long empty = emptyPartitions(plan);
-            if (empty > 0 && !allowEmpty) {
-                throw new RecoveryException("no survivor has a usable copy of " + empty
-                        + " partitions: add --allow-empty to start them empty. Nothing was changed");
+            List<String> objections = consent.objections(plan);
+            if (!objections.isEmpty()) {
+                throw new RecoveryException(String.join("; ", objections) + ". Nothing was changed");
             }
             statuses.forEach((node, status) -> requireRoom(node, status.getNeededBytes(), status.getRoomBytes()));
             survivors.values().forEach(survivor -> survivor.prepare(plan));
@@ -383,13 +380,11 @@ public final class Coordinator {
                     "node " + id + " is not in the metadata, which has the nodes " + nodes.keySet());
         }
         for (String address : List.of(node.getClient(), node.getRaft())) {
-            if (!address.isEmpty() && network.answers(Endpoint.parse(address))) {
-                if (!site.isEmpty() && !node.getSite().equals(site)) {
-                    throw new RecoveryException("node " + id + " of site " + node.getSite() + " answers at " + address
-                            + ": stop that site or cut it off first, or use raftmq site switch");
-                }
+            if (probesLostNodes && !address.isEmpty() && network.answers(Endpoint.parse(address))) {
+
                 throw new RecoveryException("node " + id + " is named as lost, but " + address
-                        + " answers. If it has its data," + " remove it from --lost-nodes; otherwise stop it");
+                        + " answers. If it has its data," + " remove it from --lost-nodes; otherwise stop it."
+                        + " If only a proxy in front of it answers, add --allow-reachable");
             }
         }
     }

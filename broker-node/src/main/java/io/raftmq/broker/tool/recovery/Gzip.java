@@ -10,12 +10,12 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /** Surveys and plans as bytes, on the wire and on disk. The format's checksum detects corruption. */
-final class Gzip {
+public final class Gzip {
     private static final int MAX_BYTES = 128 << 20;
 
     private Gzip() {}
 
-    static byte[] pack(MessageLite message) {
+    public static byte[] pack(MessageLite message) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
             message.writeTo(out);
@@ -26,7 +26,7 @@ final class Gzip {
     }
 
     /** @param what names the bytes in an error */
-    static <T> T unpack(byte[] bytes, Parser<T> parser, String what) {
+    public static <T> T unpack(byte[] bytes, Parser<T> parser, String what) {
         try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
             byte[] plain = in.readNBytes(MAX_BYTES + 1);
             if (plain.length > MAX_BYTES) {

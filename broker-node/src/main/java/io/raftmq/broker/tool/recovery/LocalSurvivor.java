@@ -71,7 +71,7 @@ public final class LocalSurvivor implements Survivor {
                         * survey.getCopiesList().stream()
                                 .mapToLong(copy -> copy.getLoss().getEntries())
                                 .sum();
-        return status.setRoomBytes(store.room()).setNeededBytes(needed).build();
+        return status.setRoomBytes(store.roomForPlan()).setNeededBytes(needed).build();
     }
 
     @Override
@@ -166,12 +166,15 @@ public final class LocalSurvivor implements Survivor {
                             Losses.partition(store, id, group.getAfterIndex())
                                     .groups()
                                     .committed());
+            long pausedMs = group.getReusesOffsets() && !id.equals(GroupId.METADATA)
+                    ? Losses.partition(store, id, group.getAfterIndex()).groupTimeMs()
+                    : 0;
             List<ByteBuffer> payloads = id.equals(GroupId.METADATA)
                     ? MetadataEntries.of(
                             plan,
                             Surveys.image(store, group.getAfterIndex()),
                             StoppedStore.firstPayloadIndex(group.getAfterIndex()))
-                    : List.of(PartitionJumps.entry(group.getReusesOffsets(), rewind));
+                    : List.of(PartitionJumps.entry(group.getReusesOffsets(), rewind, pausedMs));
 
             beforeWrite.run();
             store.continueLog(id, group.getAfterIndex(), group.getTerm(), payloads, voters);

@@ -62,7 +62,7 @@ public final class RecoveryFiles {
 
     public String fencedMessage() {
         return "this data directory is fenced: the cluster was recovered without it. Move " + directory
-                + " aside and start the node with an empty directory; raftmq dump can read the old one";
+                + " aside and start the node with an empty directory; keep the old one for raftmq site salvage and raftmq dump";
     }
 
     void fence(String byCluster) {

@@ -171,7 +171,8 @@ public final class RecoveryReport {
     /** The same after {@code site promote}, whose nodes start by themselves. */
     public static String nextStepsAfterPromotion(RecoveryPlan plan) {
         return (needsRestore(plan) ? RESTORE + " " : "")
-                + "Restart the native clients. Keep the lost nodes down until their data directories are moved aside.";
+                + "Restart the native clients. Keep the lost nodes down until their data directories are moved aside."
+                + " Do not erase those: raftmq site salvage sends what only they have.";
     }
 
     private static boolean needsRestore(RecoveryPlan plan) {

@@ -3,6 +3,7 @@ package io.raftmq.broker.tool.recovery;
 import com.google.protobuf.Parser;
 import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.client.ops.PortProbe;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.PingRequest;
@@ -13,9 +14,6 @@ import io.raftmq.client.wire.proto.RecoveryGap;
 import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.client.wire.proto.RecoveryStatus;
 import io.raftmq.meta.model.Endpoint;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +26,6 @@ public final class RemoteSurvivor implements Survivor {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
-    private static final int CONNECT_TIMEOUT_MS = 2_000;
 
     private final PeerLinks links;
     private final Endpoint address;
@@ -100,14 +97,9 @@ public final class RemoteSurvivor implements Survivor {
                 .payload();
     }
 
-    /** A connection suffices: a frozen process does not respond, but it has not lost its data. */
-    public static boolean acceptsConnections(Endpoint address) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_TIMEOUT_MS);
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
+    /** See {@link PortProbe#answers}. */
+    public static boolean answers(Endpoint address) {
+        return PortProbe.answers(address.host(), address.port());
     }
 
     /** Waits for another node's response, or throws its {@link PeerFailureException}. */

@@ -3,11 +3,23 @@ package io.raftmq.broker.tool.promotion;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.client.wire.proto.PromoteSiteRequest;
 import io.raftmq.client.wire.proto.PromotionStepResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PromotionRulesTest {
+    private static final PromoteSiteRequest REQUEST = PromoteSiteRequest.getDefaultInstance();
+
+    @Test
+    void whatOnlyTheCommandReachesRefusesUnlessItIsAllowed() {
+        PromoteSiteRequest reached = REQUEST.toBuilder().addAnswering("a1:9711").build();
+        assertThatThrownBy(() -> PromotionRules.requirePromotable(2, reached, List.of()))
+                .hasMessageContainingAll("a1:9711", "by this command", "--allow-reachable");
+        PromotionRules.requirePromotable(
+                2, reached.toBuilder().setAllowReachable(true).build(), List.of());
+    }
+
     private final PromotionStepResponse.Builder coordinator =
             PromotionStepResponse.newBuilder().setNodeId(4).setClusterId("c");
     private final PromotionStepResponse.Builder other =
@@ -39,6 +51,6 @@ class PromotionRulesTest {
     }
 
     private void decide() {
-        PromotionRules.requirePromotable(4, List.of(coordinator.build(), other.build()));
+        PromotionRules.requirePromotable(4, REQUEST, List.of(coordinator.build(), other.build()));
     }
 }

@@ -144,7 +144,7 @@ final class History implements AutoCloseable {
                 Thread.sleep(500 + random.nextInt(1_500));
             }
             lost.forEach(cluster::kill);
-            cluster.broker.raftmq("site", "promote", "b", "--confirm", "--allow-empty");
+            cluster.broker.raftmq("site", "promote", "b", "--confirm", "--allow-empty", "--allow-incomplete");
         });
         timeline.record("restart of the native clients", Effect.FAULT, () -> {
             cluster.serveFromStandby();
