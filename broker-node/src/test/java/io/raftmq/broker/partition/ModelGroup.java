@@ -161,6 +161,11 @@ class ModelGroup {
                 .anyMatch(entry -> entry.getValue().leaseId == leaseId && offsets.test(entry.getKey()));
     }
 
+    /** Whether an earlier message of its lane is outstanding, so that its ack is not final. */
+    boolean isBehindOpenMessage(long offset) {
+        return false;
+    }
+
     /** Called once what was leased may be told. */
     void checkDelivered(Received received) {}
 
@@ -225,11 +230,15 @@ class ModelGroup {
         }
         boolean repeated = wasAcked(first, count, leaseId);
         boolean late = anyLater(first, count, leaseId);
+        Set<Long> deferred = new HashSet<>();
         decided(
                 () -> cluster.leader().decideAck(request.build(), cluster.now),
                 results -> {
                     for (long offset = first; offset < first + count; offset++) {
                         ackDecided.add(offset);
+                        if (isBehindOpenMessage(offset)) {
+                            deferred.add(offset);
+                        }
                     }
                     fencedOff += results.get(0) == EXPIRED ? 1 : 0;
                     assertThat(results.get(0)).isIn(0, EXPIRED);
@@ -243,7 +252,9 @@ class ModelGroup {
                 results -> {
                     for (long offset = first; results.get(0) == 0 && offset < first + count; offset++) {
                         acks++;
-                        acked.put(offset, leaseId);
+                        if (!deferred.contains(offset)) {
+                            acked.put(offset, leaseId);
+                        }
                     }
                 });
     }

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 /**
  * A group that meets lanes, priorities and times to live, and what must hold of what it is told: of a lane, a message only
@@ -63,6 +64,11 @@ final class ModelLaneGroup extends ModelGroup {
         for (long offset = run.firstOffset(); offset < run.firstOffset() + run.count(); offset++) {
             MessageTraits message = traits.seen(offset);
             if (message != null && message.hasLane()) {
+                lanes.computeIfPresent(
+                        message.lane(),
+                        (lane, live) -> live.leaseId == run.leaseId()
+                                ? new Live(live.leaseId, Math.min(live.untilMs, untilMs), live.offsets)
+                                : live);
                 long one = offset;
                 boolean early = isHeld(
                         other -> other < one && isOfLane(other, message.lane()) && outstanding(other), run.leaseId());
@@ -72,6 +78,15 @@ final class ModelLaneGroup extends ModelGroup {
                 }
             }
         }
+    }
+
+    @Override
+    boolean isBehindOpenMessage(long offset) {
+        MessageTraits message = traits.seen(offset);
+        return message != null
+                && message.hasLane()
+                && outstanding(offset)
+                && LongStream.range(0, offset).anyMatch(other -> isOfLane(other, message.lane()) && outstanding(other));
     }
 
     private boolean isOfLane(long offset, long lane) {

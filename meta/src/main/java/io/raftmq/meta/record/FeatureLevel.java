@@ -25,6 +25,9 @@ public final class FeatureLevel {
     /** From here on messages that wait for their FIFO message group are spilled to disk, so any number can wait. */
     public static final int SPILLED_TAILS = 4;
 
+    /** From here on messages that were acknowledged behind a failed one of their FIFO message group are delivered again after it. */
+    public static final int DEFERRED_ACKS = 5;
+
     /** From here on the key index stores many hashes in a row. */
     public static final int PACKED_KEYS = 3;
 

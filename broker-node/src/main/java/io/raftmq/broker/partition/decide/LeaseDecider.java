@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.decide.FailureDecider.Failure;
+import io.raftmq.broker.partition.format.LaneRecord.DeferAck;
 import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.Ack;
@@ -83,7 +84,17 @@ final class LeaseDecider {
             results.add(ack(group, run, filtered, request.getExact(), held, done, pipeline.time(nowMs)));
         }
         failures.suspects().clear(group.number(), held);
-        once(held).forEach(part -> add(part.first(), part.count(), done));
+        List<Run> finished = once(held);
+        if (as == Disposition.ACKNOWLEDGED && pipeline.defersAcks()) {
+            AckPlan plan = AckPlan.inLaneOrder(group.lanes(), finished);
+            finished = plan.finished();
+            if (!plan.deferred().isEmpty()) {
+                List<OffsetRange> deferred =
+                        plan.deferred().stream().map(Run::range).toList();
+                pipeline.append(new DeferAck(group.number(), relative(deferred, group.cursor())), pipeline.time(nowMs));
+            }
+        }
+        finished.forEach(part -> add(part.first(), part.count(), done));
         if (done.isEmpty()) {
             return pipeline.afterAll(results);
         }
@@ -215,6 +226,9 @@ final class LeaseDecider {
         boolean foreign =
                 claim.foreign() || (wish == Wish.RENEW && !claim.lost().isEmpty());
         for (Run part : claim.held()) {
+            if (part.ackDeferred()) {
+                continue; // like any acknowledged message
+            }
             if (part.leased() || wish == Wish.FAIL) {
                 changed.add(part);
             } else if (wish == Wish.RENEW) {

@@ -215,6 +215,10 @@ public final class Pipeline {
         return level() >= FeatureLevel.KEY_GENERATIONS;
     }
 
+    boolean defersAcks() {
+        return level() >= FeatureLevel.DEFERRED_ACKS;
+    }
+
     boolean mayArchive() {
         return level() >= FeatureLevel.TIER;
     }

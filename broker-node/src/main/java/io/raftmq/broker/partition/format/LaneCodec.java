@@ -30,6 +30,10 @@ final class LaneCodec {
             r.segments().forEach(segment -> write(segment, countShift(type), to));
             return type;
         }
+        if (record instanceof LaneRecord.DeferAck r) {
+            RecordCodec.ranges(r.ranges(), to);
+            return RecordType.DEFER_ACK;
+        }
         RecordCodec.ranges(((Expire) record).ranges(), to);
         return RecordType.EXPIRE;
     }
@@ -79,5 +83,9 @@ final class LaneCodec {
 
     static Expire readExpire(ByteSource from) {
         return new Expire(RecordCodec.number(from), RecordCodec.ranges(from));
+    }
+
+    static LaneRecord.DeferAck readDeferAck(ByteSource from) {
+        return new LaneRecord.DeferAck(RecordCodec.number(from), RecordCodec.ranges(from));
     }
 }

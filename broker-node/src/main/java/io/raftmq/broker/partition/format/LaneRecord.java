@@ -22,4 +22,7 @@ public sealed interface LaneRecord extends PartitionRecord {
 
     /** Outstanding messages were not consumed in their time to live, and are forgotten. */
     record Expire(int group, List<OffsetRange> ranges) implements LaneRecord {}
+
+    /** Leased messages were acknowledged before earlier ones of their lanes. They stay outstanding until an {@code Ack} names them. */
+    record DeferAck(int group, List<OffsetRange> ranges) implements LaneRecord {}
 }

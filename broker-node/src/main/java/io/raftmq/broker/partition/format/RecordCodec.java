@@ -206,6 +206,7 @@ public final class RecordCodec {
             case RecordType.DISMISS ->
                 new LedgerRecord.Dismiss(number(from), LedgerCodec.disposition(from), ranges(from));
             case RecordType.TRIM_FOR_SPACE -> new LedgerRecord.TrimForSpace((Trim) readFields(RecordType.TRIM, from));
+            case RecordType.DEFER_ACK -> LaneCodec.readDeferAck(from);
             case RecordType.EXPIRE -> LaneCodec.readExpire(from);
             default ->
                 throw new UnreadableEntryException(

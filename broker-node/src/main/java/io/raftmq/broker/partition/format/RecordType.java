@@ -33,6 +33,7 @@ public final class RecordType {
     static final int EXPIRE = 41;
     static final int ADVANCE_WITH_REASONS = 42;
     static final int DISMISS = 43;
+    static final int DEFER_ACK = 47;
     static final int START_LEDGERS = 122;
     static final int MARK = 123;
     static final int TRIM_FOR_SPACE = 124;
@@ -134,6 +135,7 @@ public final class RecordType {
             case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;
             case SPILL -> FeatureLevel.SPILLED_RETRIES;
             case SPILL_TAILS -> FeatureLevel.SPILLED_TAILS;
+            case DEFER_ACK -> FeatureLevel.DEFERRED_ACKS;
             case RELEASE_DISCARDED -> FeatureLevel.SPILLED_RETRIES;
             case SKIP_NUMBERS -> FeatureLevel.RECOVERY;
             case FORGET_ALL_PRODUCERS -> FeatureLevel.BACKUP;

@@ -21,6 +21,7 @@ public final class StateValues {
     private static final int PARKED = 4;
     private static final int HAS_FAILED = 8;
     private static final int HAS_MEMBER = 16;
+    private static final int ACK_DEFERRED = 32;
 
     private StateValues() {}
 
@@ -172,7 +173,8 @@ public final class StateValues {
                 | (run.lane() != 0 ? IN_LANE : 0)
                 | (run.isParked() ? PARKED : 0)
                 | (run.failedSinceMs() != 0 ? HAS_FAILED : 0)
-                | (run.member() != 0 ? HAS_MEMBER : 0);
+                | (run.member() != 0 ? HAS_MEMBER : 0)
+                | (run.ackDeferred() ? ACK_DEFERRED : 0);
         ByteSink to = new ByteSink(48).u8(flags).varint(run.count()).varint(run.attempt());
         if (!run.isParked()) {
             to.varint(run.leaseId()).varint(run.deadlineMs());
@@ -201,6 +203,16 @@ public final class StateValues {
         long failedSinceMs = (flags & HAS_FAILED) != 0 ? from.varint() : 0;
         int member = (flags & HAS_MEMBER) != 0 ? from.varint(1, Integer.MAX_VALUE) : 0;
         from.end();
-        return new Run(first, count, attempt, leaseId, deadlineMs, (flags & LEASED) != 0, lane, failedSinceMs, member);
+        return new Run(
+                first,
+                count,
+                attempt,
+                leaseId,
+                deadlineMs,
+                (flags & LEASED) != 0,
+                lane,
+                failedSinceMs,
+                member,
+                (flags & ACK_DEFERRED) != 0);
     }
 }

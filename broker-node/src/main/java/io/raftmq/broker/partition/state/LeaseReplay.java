@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.format.LaneRecord.Advance;
+import io.raftmq.broker.partition.format.LaneRecord.DeferAck;
 import io.raftmq.broker.partition.format.LaneRecord.Expire;
 import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.Ack;
@@ -70,6 +71,13 @@ final class LeaseReplay {
 
     void ack(Ack record, At at, Changes changes) {
         done(record.group(), record.ranges(), EventKind.ACKED, Disposition.ACKNOWLEDGED, at, changes);
+    }
+
+    void deferAck(DeferAck record, Changes changes) {
+        ConsumerGroup group = find(record.group());
+        if (group != null) {
+            group.deferAck(absolute(record.ranges(), group), changes);
+        }
     }
 
     void dismiss(LedgerRecord.Dismiss record, At at, Changes changes) {

@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.format.DedupeRecord.SkipKeyed;
 import io.raftmq.broker.partition.format.GenerationRecord;
 import io.raftmq.broker.partition.format.HeldRecord;
 import io.raftmq.broker.partition.format.LaneRecord.Advance;
+import io.raftmq.broker.partition.format.LaneRecord.DeferAck;
 import io.raftmq.broker.partition.format.LaneRecord.Expire;
 import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.ModeRecord;
@@ -230,6 +231,8 @@ public final class PartitionState {
             leases.lease(r, at, changes);
         } else if (record instanceof Advance r) {
             leases.advance(r, at, changes);
+        } else if (record instanceof DeferAck r) {
+            leases.deferAck(r, changes);
         } else if (record instanceof Expire r) {
             leases.expire(r, at, changes);
         } else if (record instanceof HeldRecord r) {

@@ -70,6 +70,7 @@ public final class ReplayAfterGap {
             PartitionRecord.ChangeVisibility.class,
             LaneRecord.Advance.class,
             LaneRecord.Expire.class,
+            LaneRecord.DeferAck.class,
             LedgerRecord.Dismiss.class,
             LedgerRecord.Mark.class,
             StoryRecord.NameMember.class,

@@ -127,6 +127,7 @@ public final class RecordSamples {
                             new Segment(7, Segment.Fate.PARKED, 6),
                             new Segment(6, Segment.Fate.WAITING, 0))),
             new LaneRecord.Expire(3, RANGES),
+            new LaneRecord.DeferAck(3, RANGES),
             new ModeRecord.Acquire(4, 1L << 33),
             new ModeRecord.PutMember(5, "member", new MemberOffset(12, 1, TIME, "note")),
             new ModeRecord.ResetMembers(5, 7),

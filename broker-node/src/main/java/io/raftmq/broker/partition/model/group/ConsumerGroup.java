@@ -286,6 +286,13 @@ public final class ConsumerGroup {
         return finished;
     }
 
+    /** Marks leased messages of lanes as acknowledged, for as long as their lease lasts. */
+    public void deferAck(List<OffsetRange> ranges, GroupChanges changes) {
+        OutstandingChange change = change(changes);
+        change.deferAck(ranges);
+        change.settle(0);
+    }
+
     /** The leases over the ranges last until {@code deadlineMs}. */
     public void renew(List<OffsetRange> ranges, long deadlineMs, GroupChanges changes) {
         OutstandingChange change = change(changes);

@@ -132,8 +132,12 @@ public final class GroupInvariants {
         for (Run run : byOffset) {
             within("start of a run", run.first(), previousEnd, end);
             within("end of a run", run.end(), run.first() + 1, end);
-            if (lanes.add(run.lane()) && run.isParked()) {
+            boolean head = lanes.add(run.lane());
+            if (head && run.isParked()) {
                 throw violation("a lane begins with the parked " + run);
+            }
+            if (run.ackDeferred() && (head || !run.leased())) {
+                throw violation("no ack can complete " + run);
             }
             previousEnd = run.end();
         }

@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lanes of one outstanding table: which of its runs belong to which message group, and the order among them.
@@ -147,6 +148,16 @@ public final class Lanes {
         return runs.isEmpty() ? -1 : runs.get(0).first();
     }
 
+    /** The resident messages that directly follow this part of a run in its lane; null if there are none. */
+    public @Nullable Run next(Run part) {
+        NavigableMap<Long, Run> ofLane = byOffset(part.lane());
+        Map.Entry<Long, Run> next = ofLane.floorEntry(part.end());
+        if (next == null || next.getValue().end() <= part.end()) {
+            next = ofLane.higherEntry(part.end());
+        }
+        return next == null ? null : next.getValue().part(part.end(), Long.MAX_VALUE);
+    }
+
     /** The lane's outstanding messages behind {@code offset}, which is not in its tail, in order, at most {@code most}. */
     public List<OffsetRange> behind(long lane, long offset, int most) {
         List<OffsetRange> found = new ArrayList<>();
@@ -206,8 +217,13 @@ public final class Lanes {
 
     private void settle(Run head, TreeMap<Long, Run> ofLane, long readyAtMs, OutstandingTable.Changes changes) {
         if (head.isParked()) {
-            Run next = head.part(head.first(), head.first() + 1);
-            table.replace(next, next.waiting(next.attempt(), readyAtMs), changes);
+            offer(head, readyAtMs, changes);
+        } else if (head.ackDeferred()) {
+            // Its predecessor left without an ack, for example as a dead letter. No ack will follow, so deliver it
+            // again.
+            front(head, ofLane).forEach(run -> park(run, changes));
+            park(head, changes);
+            offer(head.parkedAgain(), readyAtMs, changes);
         } else if (head.leased()) {
             if (ofLane.size() > 1) {
                 alignFront(head, front(head, ofLane), changes);
@@ -219,6 +235,11 @@ public final class Lanes {
             }
             behind.forEach(run -> park(run, changes));
         }
+    }
+
+    private void offer(Run parkedHead, long readyAtMs, OutstandingTable.Changes changes) {
+        Run next = parkedHead.part(parkedHead.first(), parkedHead.first() + 1);
+        table.replace(next, next.waiting(next.attempt(), readyAtMs), changes);
     }
 
     /** Runs behind the head that are not parked. */
@@ -244,7 +265,7 @@ public final class Lanes {
                 park(run, changes);
             } else {
                 together.add(run);
-                until = Math.max(until, run.deadlineMs());
+                until = run.ackDeferred() ? until : Math.max(until, run.deadlineMs());
             }
         }
         for (Run run : together) {

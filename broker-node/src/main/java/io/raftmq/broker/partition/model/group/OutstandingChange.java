@@ -90,6 +90,10 @@ final class OutstandingChange implements OutstandingTable.Changes {
         replace(ranges, run -> run.isParked() ? run : run.until(deadlineMs));
     }
 
+    void deferAck(List<OffsetRange> ranges) {
+        replace(ranges, run -> run.leased() && run.lane() != 0 ? run.withDeferredAck() : run);
+    }
+
     /** Messages come back untouched: the delivery does not count. */
     void handBack(List<OffsetRange> ranges, long nowMs) {
         replace(ranges, run -> run.leased() ? run.waiting(run.attempt() - 1, nowMs) : run);

@@ -13,6 +13,7 @@ package io.raftmq.broker.partition.model.group;
  * @param lane the lane all of them belong to, 0 = none; see {@link Lanes}
  * @param failedSinceMs group time of their first failed attempt, 0 if none has failed
  * @param member the number of the member that had the last lease, 0 if none is known
+ * @param ackDeferred whether they were acknowledged under this lease while an earlier message of their lane was not
  */
 public record Run(
         long first,
@@ -23,9 +24,24 @@ public record Run(
         boolean leased,
         long lane,
         long failedSinceMs,
-        int member) {
+        int member,
+        boolean ackDeferred) {
     /** The deadline of what is not on offer at all. */
     public static final long NEVER = Long.MAX_VALUE;
+
+    /** A run without a deferred ack. */
+    public Run(
+            long first,
+            int count,
+            int attempt,
+            long leaseId,
+            long deadlineMs,
+            boolean leased,
+            long lane,
+            long failedSinceMs,
+            int member) {
+        this(first, count, attempt, leaseId, deadlineMs, leased, lane, failedSinceMs, member, false);
+    }
 
     /** A run of which no attempt has failed, and nobody is known to have had it. */
     public Run(long first, int count, int attempt, long leaseId, long deadlineMs, boolean leased, long lane) {
@@ -59,12 +75,17 @@ public record Run(
 
     /** The same messages with another number of attempts. */
     public Run withAttempt(int attempts) {
-        return new Run(first, count, attempts, leaseId, deadlineMs, leased, lane, failedSinceMs, member);
+        return new Run(first, count, attempts, leaseId, deadlineMs, leased, lane, failedSinceMs, member, ackDeferred);
     }
 
     /** The same messages until another time. */
     Run until(long otherDeadlineMs) {
-        return new Run(first, count, attempt, leaseId, otherDeadlineMs, leased, lane, failedSinceMs, member);
+        return new Run(
+                first, count, attempt, leaseId, otherDeadlineMs, leased, lane, failedSinceMs, member, ackDeferred);
+    }
+
+    Run withDeferredAck() {
+        return new Run(first, count, attempt, leaseId, deadlineMs, leased, lane, failedSinceMs, member, true);
     }
 
     /** The same messages, no longer leased, on offer from a time on. */
@@ -121,7 +142,8 @@ public record Run(
                 leased,
                 lane,
                 failedSinceMs,
-                member);
+                member,
+                ackDeferred);
     }
 
     /** Whether {@code next} begins where this ends and shares everything else, within what a run's count can say. */
@@ -134,12 +156,23 @@ public record Run(
                 && lane == next.lane
                 && failedSinceMs == next.failedSinceMs
                 && member == next.member
+                && ackDeferred == next.ackDeferred
                 && count <= Integer.MAX_VALUE - next.count;
     }
 
     /** This run and {@code next}, which it {@link #joins}. */
     Run with(Run next) {
-        return new Run(first, count + next.count, attempt, leaseId, deadlineMs, leased, lane, failedSinceMs, member);
+        return new Run(
+                first,
+                count + next.count,
+                attempt,
+                leaseId,
+                deadlineMs,
+                leased,
+                lane,
+                failedSinceMs,
+                member,
+                ackDeferred);
     }
 
     public OffsetRange range() {

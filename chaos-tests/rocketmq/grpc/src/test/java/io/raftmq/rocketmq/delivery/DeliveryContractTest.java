@@ -1,11 +1,16 @@
 package io.raftmq.rocketmq.delivery;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.raftmq.rocketmq.Broker;
 import io.raftmq.rocketmq.grpc.RealRocketMq;
+import io.raftmq.simulation.Simulation;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The delivery rules on plain topics. {@code -Drocketmq.reference=JARS} runs RocketMQ's clients against RocketMQ itself. */
 class DeliveryContractTest extends DeliveryContract {
@@ -29,6 +34,16 @@ class DeliveryContractTest extends DeliveryContract {
             reference.start();
             reference.startProxy();
             site = new Site(null);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theLastDeliveryInAMessageGroupIsItsNewestMessage(OrderRule.Event event) throws Exception {
+        assumeTrue(site.isRaftMq(), "it needs the native client");
+        assumeTrue(Simulation.isActive() || event != OrderRule.Event.EXPIRED_LEASE, "it freezes the consumers");
+        try (OrderRule rule = new OrderRule(raftMq, event)) {
+            rule.check();
         }
     }
 

@@ -24,16 +24,7 @@ public enum Library {
     NATIVE {
         @Override
         public AutoCloseable start(Site site, Member member) {
-            var options = PushConsumerOptions.builder(member.group().name()).threads(THREADS);
-            member.subscriptions().forEach(options::subscribe);
-            PushConsumer consumer = site.nativeClient()
-                    .pushConsumer(
-                            options.build(),
-                            message -> member.listener().test(new String(message.body(), UTF_8))
-                                    ? ConsumeResult.SUCCESS
-                                    : ConsumeResult.RETRY);
-            consumer.start();
-            return consumer;
+            return startNative(PushConsumerOptions.builder(member.group().name()), site, member);
         }
     },
     CLASSIC {
@@ -100,6 +91,18 @@ public enum Library {
     /** One for each protocol. */
     public static List<Library> protocols() {
         return List.of(NATIVE, CLASSIC, GRPC, HTTP);
+    }
+
+    static AutoCloseable startNative(PushConsumerOptions.Builder options, Site site, Member member) {
+        member.subscriptions().forEach(options::subscribe);
+        PushConsumer consumer = site.nativeClient()
+                .pushConsumer(
+                        options.threads(THREADS).build(),
+                        message -> member.listener().test(new String(message.body(), UTF_8))
+                                ? ConsumeResult.SUCCESS
+                                : ConsumeResult.RETRY);
+        consumer.start();
+        return consumer;
     }
 
     private static AutoCloseable startClassic(DefaultMQPushConsumer consumer, Site site, Member member)
