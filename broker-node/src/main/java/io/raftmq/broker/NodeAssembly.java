@@ -8,6 +8,7 @@ import io.raftmq.broker.admin.DiagnosticsHandler;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.cluster.ImageWaits;
 import io.raftmq.broker.cluster.MetadataForwarder;
+import io.raftmq.broker.cluster.MetadataFreshness;
 import io.raftmq.broker.cluster.NodeAddresses;
 import io.raftmq.broker.cluster.NodeAgent;
 import io.raftmq.broker.cluster.PartitionReports;
@@ -79,9 +80,11 @@ import io.raftmq.store.EventLoops;
 import io.raftmq.store.FaultHandler;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.Membership;
+import io.raftmq.store.NotLeaderException;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
+import io.raftmq.store.threads.Periodic;
 import io.raftmq.store.transport.net.PeerLocations;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -91,6 +94,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -251,9 +255,16 @@ final class NodeAssembly {
             closing.add(tier.openCache(config, counters.tier()));
         }
         store.scrubber().repairFrom(new ArchiveRepair(tier, store));
+        MetadataFreshness freshness = new MetadataFreshness(
+                () -> store.group(GroupId.METADATA)
+                        .map(RaftGroup::catchUp)
+                        .orElseGet(() -> CompletableFuture.failedFuture(
+                                new NotLeaderException("the metadata replica has stopped"))),
+                System::nanoTime);
+        Periodic.start(storage.timer(), freshness::tick, 0, MetadataFreshness.TICK_MS, TimeUnit.MILLISECONDS);
         ClusterDisks disks = new ClusterDisks(config.nodeId(), meta::image, System::nanoTime);
-        DiskPressure pressure = closing.add(
-                new DiskPressure(disk, disks, store, partitions, network.links(), settings, tier, meta::image));
+        DiskPressure pressure = closing.add(new DiskPressure(
+                disk, disks, store, partitions, network.links(), settings, tier, meta::image, freshness::isFresh));
         pressure.start(new StartReserve(config.dataDir(), config.storage().segmentBytes()));
         Quarantine quarantine = new Quarantine(config.nodeId(), store::localGroups, meta::image);
         NodeAgent agent = closing.add(
@@ -274,7 +285,7 @@ final class NodeAssembly {
                 store,
                 storage.self(),
                 config.nodeId(),
-                runtimeServices(network, storage, counters, tier),
+                runtimeServices(network, storage, counters, tier, freshness),
                 partitions,
                 new PartitionReports(config.nodeId(), agent::epoch, storage.metaForwarder(), storage.timer()),
                 disk,
@@ -284,12 +295,14 @@ final class NodeAssembly {
                         .isPresent()),
                 quarantine,
                 meta::image,
+                freshness::isFresh,
                 agent::epoch));
         if (tier.isConfigured()) {
             closing.add(new TierCleanup(config, tier, partitions, meta, counters.tier()))
                     .start();
             store.scrubber()
-                    .endPassesWith(closing.add(new ArchiveScrub(tier, partitions, meta::image, counters.tier())));
+                    .endPassesWith(
+                            closing.add(new ArchiveScrub(tier, store, partitions, meta::image, counters.tier())));
             closing.add(new TierService(config, tier, store, partitions, meta::image, counters.tier()))
                     .start();
         }
@@ -350,7 +363,8 @@ final class NodeAssembly {
                         new FrontEnds(config.rocketMq())));
     }
 
-    private RuntimeServices runtimeServices(Network network, Storage storage, BrokerCounters counters, TierStore tier) {
+    private RuntimeServices runtimeServices(
+            Network network, Storage storage, BrokerCounters counters, TierStore tier, MetadataFreshness freshness) {
         MetadataService meta = storage.meta();
         PartitionLoops partitionLoops = closing.add(new PartitionLoops(network.loops()));
         BatchReader reader = closing.add(new BatchReader(NodeSizing.of(config).readers(), counters, tier.cache()));
@@ -364,7 +378,9 @@ final class NodeAssembly {
                 Startup.endpoints(meta::image),
                 storage.store()::medianClockMillis,
                 System::nanoTime,
-                group -> meta.image().settingsOf(group),
+                group -> freshness.isFresh()
+                        ? meta.image().settingsOf(group)
+                        : meta.image().settingsOf(group).keepingDeadLetters(),
                 () -> meta.image().featureLevel(),
                 () -> !meta.image().sites().active().isEmpty()
                         && !meta.image().cluster().formerIds().isEmpty(),

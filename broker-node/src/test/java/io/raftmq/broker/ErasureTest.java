@@ -137,6 +137,7 @@ class ErasureTest {
                 PeerSpace.AMPLE,
                 new Quarantine(NODE, store::localGroups, () -> image),
                 () -> image,
+                () -> true,
                 () -> EPOCH));
         host.start();
         Nodes.await("leads", () -> leadsInTerm() > 0);

@@ -85,8 +85,12 @@ sealed class TestCluster implements AutoCloseable permits SharedCluster {
 
     /** Starts a node that was stopped; waits until it is ready. */
     void start(int id) throws Exception {
-        nodes.put(id, open(id));
+        startWithoutWaiting(id);
         awaitReady(id);
+    }
+
+    void startWithoutWaiting(int id) {
+        nodes.put(id, open(id));
     }
 
     /** Starts nodes that need each other to become ready. */

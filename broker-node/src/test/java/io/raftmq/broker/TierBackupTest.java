@@ -4,10 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.MessageLite;
+import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.replica.archive.TierStore;
+import io.raftmq.client.Message;
+import io.raftmq.client.MessageView;
+import io.raftmq.client.Producer;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.cli.backup.Backups;
 import io.raftmq.client.objectstore.DirectoryStore;
+import io.raftmq.client.ops.Losses;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.BackupPartition;
@@ -24,6 +33,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -108,6 +119,66 @@ final class TierBackupTest {
         tool.run(0, "topic alter orders --local-retention 1ms");
         archive("after the restore");
         assertThat(tool.bodies("orders", 0)).isEqualTo(sent);
+    }
+
+    @Test
+    void aSpilledTailOfArchivedMessagesIsRestoredInOrder() throws Exception {
+        int parked = (int) PartitionLimits.DEFAULT.maxOutstandingMessages() + 2_000;
+        GroupId fifo = new GroupId(tier.createTopic("fifo", 1), 0);
+        try (Producer producer = tool.client.producer()) {
+            IntStream.range(0, parked)
+                    .mapToObj(i -> producer.sendAsync(Message.builder("fifo")
+                            .messageGroup("blocked")
+                            .body("" + i)
+                            .build()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            producer.send(Message.builder("fifo")
+                    .messageGroup("healthy")
+                    .body("other")
+                    .build());
+        }
+        tier.awaitArchived("fifo");
+        SimpleConsumerOptions options = SimpleConsumerOptions.builder("billing")
+                .subscribe("fifo")
+                .startFrom(StartFrom.earliest())
+                .build();
+        try (SimpleConsumer consumer = tool.client.simpleConsumer(options)) {
+            MessageView head = receive(consumer, 1).get(0);
+            consumer.ack(receive(consumer, 1));
+            assertThat(tier.onLeader(fifo, PartitionMachine::unprotectedOffsets))
+                    .as("groups with a tail")
+                    .containsKey("billing");
+            assertThat(tool.run(0, "topic alter fifo --retention-bytes 1 --dry-run"))
+                    .contains("billing");
+            consumer.retry(head, Duration.ZERO);
+        }
+        tool.run(0, "backup create STORE");
+        deleteWithObjects("fifo");
+        tool.run(0, "restore STORE --topic fifo --yes");
+
+        try (SimpleConsumer consumer = tool.client.simpleConsumer(options)) {
+            int next = 0;
+            while (next < 200) {
+                List<MessageView> messages = receive(consumer, 1_000);
+                for (MessageView message : messages) {
+                    assertThat(message.bodyAsString()).isEqualTo("" + next++);
+                }
+                consumer.ack(messages);
+            }
+            assertThat(Losses.ofDeletingGroup(tool.client.admin(), "billing")
+                            .groups()
+                            .get(0)
+                            .lag())
+                    .isEqualTo(parked - next);
+        }
+    }
+
+    private static List<MessageView> receive(SimpleConsumer consumer, int max) throws Exception {
+        List<MessageView> received = new ArrayList<>();
+        Nodes.await(
+                "a message", () -> received.addAll(consumer.receive(max, Duration.ofHours(1), Duration.ofSeconds(1))));
+        return received;
     }
 
     @Test

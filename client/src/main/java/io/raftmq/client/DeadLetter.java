@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param firstFailure when the first attempt failed, in group time
  * @param lastFailure when the message was dead-lettered
  * @param note the consumer's description of the last failure, such as its exception; may be empty
- * @param message the message, or null if it was not requested
+ * @param message the message, or null if it was not requested or is in a damaged archived object
  */
 public record DeadLetter(
         String group,

@@ -231,9 +231,21 @@ class SpilledTailsTest {
         assertThat(p.state.dump().keySet()).noneMatch(key -> key.matches("5[1-7].*"));
     }
 
+    /** Also checks the preview. */
     private long trim(Retention retention) {
+        long start = p.leader.logStartUnder(retention, p.now);
+        long previewed = p.machine.groups().unfinishedBelow(start, false, false).get(GROUP)
+                + p.leader.parkedLostBelow(start).getOrDefault(GROUP, 0L);
+        long lost = trimInSteps(retention);
+        if (retention.pressedBelow() == 0) {
+            assertThat(previewed).isEqualTo(lost);
+        }
+        return lost;
+    }
+
+    private long trimInSteps(Retention retention) {
         Trimmed trimmed = p.committed(p.leader.decideTrim(retention, p.now));
-        return trimmed.skipped().getOrDefault(GROUP, 0L) + (trimmed.stoppedShort() ? trim(retention) : 0);
+        return trimmed.skipped().getOrDefault(GROUP, 0L) + (trimmed.stoppedShort() ? trimInSteps(retention) : 0);
     }
 
     private void heal() {

@@ -9,6 +9,7 @@ import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.model.tier.DeadChunk;
+import io.raftmq.broker.partition.model.tier.EntryRange;
 import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.meta.record.FeatureLevel;
@@ -207,5 +208,31 @@ class TierTest {
         assertThat(after.liveChunks(0, 10)).containsExactly(first);
         assertThat(after.localRaftIndex()).isEqualTo(1);
         assertThat(after.nextIndex()).isEqualTo(2);
+    }
+
+    @Test
+    void aReplacedChunkHasLostEntriesAndLeavesTheTotalsBalanced() {
+        p.produce(1);
+        p.produce(1);
+        Chunk damaged = tier.upload();
+        Chunk rebuilt =
+                new Chunk(damaged.firstIndex(), damaged.lastIndex(), p.term, 1, "ee".repeat(32), damaged.origin());
+        List<EntryRange> lost = List.of(new EntryRange(damaged.lastIndex(), damaged.lastIndex()));
+        p.featureLevel = FeatureLevel.TIER;
+        assertThat(p.leader.tier().decideReplace(damaged, rebuilt, lost, p.now)).isInstanceOf(Decision.Refused.class);
+
+        p.featureLevel = FeatureLevel.LOST_OBJECTS;
+        assertThat(p.committed(p.leader.tier().decideReplace(damaged, rebuilt, lost, p.now)))
+                .isTrue();
+        assertThat(p.committed(p.leader.tier().decideReplace(damaged, rebuilt, lost, p.now)))
+                .isFalse();
+        Archive stored = Archive.of(p.state);
+        assertThat(stored.liveChunks(0, 10)).containsExactly(rebuilt);
+        assertThat(List.of(stored.isLost(damaged.firstIndex()), stored.isLost(damaged.lastIndex())))
+                .containsExactly(false, true);
+
+        p.committed(p.leader.decideTrim(new Retention(0, -1, 0), p.now));
+        p.committed(p.leader.tier().decideMarkDead(p.now));
+        assertThat(archive().archivedBytes()).isZero();
     }
 }

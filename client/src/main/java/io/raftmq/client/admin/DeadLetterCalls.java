@@ -12,6 +12,7 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.consumer.AnswerBatches;
 import io.raftmq.client.consumer.StoredBatches;
+import io.raftmq.client.net.ArchiveDamageException;
 import io.raftmq.client.net.Blocking;
 import io.raftmq.client.net.Reply;
 import io.raftmq.client.routing.LeaderCalls;
@@ -72,7 +73,7 @@ final class DeadLetterCalls {
                 from = after.number();
             }
             while (from >= 0) {
-                Page page = page(group, partition, from, true);
+                Page page = pagePastDamage(group, partition, from, filter);
                 for (DeadLetter letter : page.letters()) {
                     if (found.size() == max || bytes >= maxListedBytes) {
                         return new DeadLetterPage(found, new Position(partition, letter.number()), pending);
@@ -248,8 +249,23 @@ final class DeadLetterCalls {
         return new Listed(topicUid[0], reply);
     }
 
+    /** A letter in a damaged archived object comes without its message, unless the filter needs that. */
+    private Page pagePastDamage(String group, TopicPartition partition, long from, DeadLetterFilter filter) {
+        try {
+            return page(group, partition, from, true);
+        } catch (RaftMqException e) {
+            if (ArchiveDamageException.endOf(e) == 0 || filter.looksIntoMessages()) {
+                throw e;
+            }
+            return page(group, partition, request(group, partition, from, 1, false));
+        }
+    }
+
     private Page page(String group, TopicPartition partition, long from, boolean withMessages) {
-        Listed listed = request(group, partition, from, PAGE, withMessages);
+        return page(group, partition, request(group, partition, from, PAGE, withMessages));
+    }
+
+    private static Page page(String group, TopicPartition partition, Listed listed) {
         Reply<ListDeadLettersResponse> reply = listed.reply();
         StoredBatches.Source source =
                 new StoredBatches.Source(partition.topic(), listed.topicUid(), partition.partition());

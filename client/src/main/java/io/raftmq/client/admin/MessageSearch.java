@@ -11,6 +11,7 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.consumer.AnswerBatches;
 import io.raftmq.client.consumer.OffsetCalls;
 import io.raftmq.client.consumer.StoredBatches;
+import io.raftmq.client.net.ArchiveDamageException;
 import io.raftmq.client.net.Blocking;
 import io.raftmq.client.net.Reply;
 import io.raftmq.client.routing.LeaderCalls;
@@ -108,6 +109,18 @@ public final class MessageSearch {
         }
         done |= end >= 0 && next >= end;
         return match;
+    }
+
+    /** Moves past the damaged object at which a poll has failed. False if the failure has another cause. */
+    public boolean skipDamage(RaftMqException failure) {
+        long after = ArchiveDamageException.endOf(failure);
+        if (after <= (held ? 0 : next)) {
+            return false;
+        }
+        prefetched = null;
+        held = false; // held messages are never archived
+        next = after;
+        return true;
     }
 
     private boolean matches(MessageView message) {

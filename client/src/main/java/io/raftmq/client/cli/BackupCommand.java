@@ -142,7 +142,7 @@ final class BackupCommand {
 
     private static void requireComplete(BackupManifest manifest) throws IOException {
         if (manifest.getGapsCount() > 0) {
-            throw new IOException(Gap.summary(manifest, Gap.in(manifest)) + ". All other partitions are saved");
+            throw new IOException(Gap.summary(manifest, Gap.in(manifest)) + ". Everything else is saved");
         }
     }
 
@@ -205,6 +205,8 @@ final class BackupCommand {
                 "reason",
                 gap.reason(),
                 "olderCopy",
-                gap.olderCopy());
+                gap.olderCopy(),
+                "partial",
+                gap.partial());
     }
 }

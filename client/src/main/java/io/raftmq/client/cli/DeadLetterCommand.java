@@ -15,6 +15,7 @@ import io.raftmq.client.ops.MessageOps;
 import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.ops.json.MessageJson;
 import io.raftmq.client.ops.json.ResultJson;
+import io.raftmq.client.wire.text.Counts;
 import io.raftmq.client.wire.text.Times;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
@@ -118,6 +119,10 @@ final class DeadLetterCommand {
             root.print(Shown.of(
                     message == null ? text : text + "\n\n" + message.bodyAsString(),
                     MessageJson.DEAD_LETTER.json(letter)));
+            if (message == null) {
+                warnOfDamage(letter);
+                return ExitCodes.FAILED;
+            }
         }
         return ExitCodes.OK;
     }
@@ -133,17 +138,27 @@ final class DeadLetterCommand {
             // Not root.text(), which would hide a full disk.
             Writer out = new OutputStreamWriter(root.bytes(), StandardCharsets.UTF_8);
             DeadLetterPage.Position next = null;
+            long unreadable = 0;
             do {
                 DeadLetterPage page = client.admin().deadLetters(group, selected, next, EXPORT_PAGE);
                 if (next == null) {
                     warnOfPending(page);
                 }
                 for (DeadLetter letter : page.letters()) {
-                    out.write(Json.text(MessageJson.EXPORTED_DEAD_LETTER.json(letter)) + "\n");
+                    if (letter.message() == null) {
+                        unreadable++;
+                        warnOfDamage(letter);
+                    } else {
+                        out.write(Json.text(MessageJson.EXPORTED_DEAD_LETTER.json(letter)) + "\n");
+                    }
                 }
                 out.flush();
                 next = page.next();
             } while (next != null);
+            if (unreadable > 0) {
+                throw new IOException(
+                        "the export lacks " + Counts.of(unreadable, "dead letter") + "; see raftmq doctor");
+            }
         }
         return ExitCodes.OK;
     }
@@ -182,6 +197,11 @@ final class DeadLetterCommand {
                     long deleted = admin.deleteDeadLetters(group, selected);
                     return Shown.of("deleted " + deleted, ResultJson.DELETED_COUNT.json(deleted));
                 });
+    }
+
+    private void warnOfDamage(DeadLetter letter) {
+        root.warn("the message at offset " + letter.messageId().offset() + " of " + letter.topic() + "/"
+                + letter.messageId().partition() + " is in a damaged archived object");
     }
 
     private void warnOfPending(DeadLetterPage page) {

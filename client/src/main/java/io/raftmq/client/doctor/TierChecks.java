@@ -60,8 +60,9 @@ public final class TierChecks {
                     CRITICAL,
                     "tier-damage",
                     node,
-                    "found archived objects missing or corrupt: " + some(report.getTierDamagedObjectsList()),
-                    "Consumers stop at their messages. Restore the objects, and check the bucket's lifecycle rules."
+                    "found archived objects missing, corrupt or unreadable: "
+                            + some(report.getTierDamagedObjectsList()),
+                    "Consumers stop at their messages. Restore the objects and check the bucket's lifecycle rules, or give them up with raftmq node scrub --accept-loss."
                             + see(PAGE));
         }
     }

@@ -54,7 +54,7 @@ public final class RequestException extends RuntimeException {
                 // A broker that met a fault or ran out of time may have begun.
                 failure.getOutcomeUnknown() || wire == ErrorCode.TIMED_OUT || wire == ErrorCode.INTERNAL,
                 failure.getMessage() + " (" + by + ")",
-                null);
+                failure.getDamageEnd() > 0 ? new ArchiveDamageException(failure.getDamageEnd()) : null);
     }
 
     /** A per-item result inside an answer, as of acks. */

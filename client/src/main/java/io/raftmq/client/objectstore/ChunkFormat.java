@@ -124,6 +124,11 @@ public final class ChunkFormat {
                 .equals(ByteBuffer.wrap(start, 0, Math.min(start.length, HEADER_BYTES)));
     }
 
+    /** Whether the bytes begin like a chunk of any partition. */
+    public static boolean hasMagic(byte[] start) {
+        return Arrays.equals(start, 0, Math.min(start.length, MAGIC.length), MAGIC, 0, MAGIC.length);
+    }
+
     /** Checks every byte of a chunk against its recorded hash. */
     public static boolean matches(byte[] content, byte[] sha256) {
         try {

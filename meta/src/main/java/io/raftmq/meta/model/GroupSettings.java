@@ -65,4 +65,10 @@ public record GroupSettings(
     public boolean isExhausted(int attempt) {
         return attempt >= maxAttempts && whenExhausted == WhenExhausted.EXHAUSTED_DEAD_LETTER;
     }
+
+    /** The same, but dead letters do not expire. */
+    public GroupSettings keepingDeadLetters() {
+        return new GroupSettings(
+                retry, maxAttempts, whenExhausted, consumeTimeoutMs, FOR_EVER, expiredTo, fifo, popByTopic, attributes);
+    }
 }

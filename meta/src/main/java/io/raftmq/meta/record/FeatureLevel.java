@@ -121,6 +121,9 @@ public final class FeatureLevel {
     /** From here on a topic can keep its history in an object store: tiered storage. */
     public static final int TIER = 4;
 
+    /** From here on the messages of a missing or corrupt archived object can be given up. */
+    public static final int LOST_OBJECTS = 5;
+
     /** From here on nodes can have a site, and a second site can keep standby copies. */
     public static final int SITES = 4;
 

@@ -291,6 +291,10 @@ public final class GroupHost implements AutoCloseable {
         return scrubber;
     }
 
+    long stateBytes(long topicUid) {
+        return resources.state().topicBytes(topicUid);
+    }
+
     /** See {@link io.raftmq.store.raft.RaftStore#stats}. */
     public StoreStats stats() {
         LogUsage log = resources.commitLog().usage();

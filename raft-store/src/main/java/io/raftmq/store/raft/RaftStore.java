@@ -227,6 +227,11 @@ public final class RaftStore implements AutoCloseable {
         host.appendGate(gate);
     }
 
+    /** Estimates the size of the state of all groups with this uid. May read the disk. */
+    public long stateBytes(long topicUid) {
+        return host.stateBytes(topicUid);
+    }
+
     public StoreStats stats() {
         return host.stats();
     }

@@ -88,7 +88,7 @@ final class ScrubPass {
     }
 
     void run(ScrubStep step) {
-        step.run(this::pace, this::found);
+        step.run(!mayGiveUp.isEmpty(), this::pace, this::found);
     }
 
     /** It ended early, and must not look clean. */

@@ -21,8 +21,11 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -72,6 +75,8 @@ final class Database implements AutoCloseable {
         BackgroundWork work = new BackgroundWork(faults, room, beforeFlush);
         Options rocksOptions = new Options()
                 .setCreateIfMissing(true)
+                // A file that is being written would take its greatest size, for which messages might be deleted.
+                .setAllowFAllocate(false)
                 .setWriteBufferSize(options.writeBufferBytes() / MEMTABLES)
                 .setMaxWriteBufferNumber(MEMTABLES)
                 // Lookups of new claim and dedupe keys miss, and would search each memtable's skip list.
@@ -236,6 +241,19 @@ final class Database implements AutoCloseable {
         } catch (NoRoom full) {
             room.missed();
             return false;
+        }
+    }
+
+    /** An estimate for the keys in [from, to), including what is yet to be flushed. */
+    long bytesBetween(byte[] from, byte[] to) {
+        try (Slice start = new Slice(from);
+                Slice end = new Slice(to)) {
+            return use(
+                    "measure the state",
+                    db -> db.getApproximateSizes(
+                                    List.of(new Range(start, end)),
+                                    SizeApproximationFlag.INCLUDE_FILES,
+                                    SizeApproximationFlag.INCLUDE_MEMTABLES)[0]);
         }
     }
 

@@ -29,6 +29,10 @@ final class StateKeys {
 
     private StateKeys() {}
 
+    static byte[] ofTopic(byte space, long topicUid) {
+        return ByteBuffer.allocate(1 + Long.BYTES).put(space).putLong(topicUid).array();
+    }
+
     static byte[] ofGroup(byte space, GroupId group) {
         return group(space, group, 0).array();
     }

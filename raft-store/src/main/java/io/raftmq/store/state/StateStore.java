@@ -180,6 +180,12 @@ public final class StateStore implements AutoCloseable {
         return flushes.begun();
     }
 
+    /** An estimate for all groups of a topic. */
+    public long topicBytes(long topicUid) {
+        byte[] prefix = StateKeys.ofTopic(StateKeys.STATE, topicUid);
+        return database.bytesBetween(prefix, StateKeys.successor(prefix));
+    }
+
     public long diskBytes() {
         return database.diskBytes();
     }

@@ -18,6 +18,7 @@ final class TierFigures {
         if (archive.archivedTo() > 0) {
             to.setLocalBytes(archive.localBytes())
                     .setArchivedBytes(archive.archivedBytes())
+                    .setNeedsStore(archive.needsStore())
                     .setUnarchivedBytes(archive.unarchivedBytes())
                     .setOldestUnarchivedMs(archive.oldestUnarchivedMs());
         }
@@ -43,12 +44,12 @@ final class TierFigures {
             String failure = node.tier().lastFailure();
             to.setTierFailure(failure.substring(0, Math.min(failure.length(), MAX_FAILURE_CHARS)))
                     .setTierChunkAgeMs(node.config().startupValues().number(Setting.TIER_CHUNK_AGE))
-                    .addAllTierDamagedObjects(node.counters().tier().damaged.recent());
+                    .addAllTierDamagedObjects(node.counters().tier().damaged.described());
         } else if (!image.cluster().tierMarker().isEmpty()
                 && (image.topics().values().stream()
                                 .anyMatch(
                                         topic -> topic.config().localRetention().isOn())
-                        || to.getPartitionsList().stream().anyMatch(each -> each.getArchivedBytes() > 0))) {
+                        || to.getPartitionsList().stream().anyMatch(LedPartition::getNeedsStore))) {
             to.setTierFailure("tier.store is not set");
         }
     }

@@ -496,6 +496,11 @@ public final class PartitionLeader {
         return trim.startUnder(retention, nowMs);
     }
 
+    /** The parked messages that each group loses if retention keeps nothing below an offset. */
+    public Map<String, Long> parkedLostBelow(long offset) {
+        return trim.parkedLostBelow(offset);
+    }
+
     /** Forgets idle producers, at most 1,000 a call; answers how many. To be called about once a minute. */
     public Decision<Integer> decideForgetProducers(long nowMs) {
         return produce.decideForget(nowMs);

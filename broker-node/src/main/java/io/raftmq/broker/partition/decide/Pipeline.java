@@ -219,6 +219,10 @@ public final class Pipeline {
         return level() >= FeatureLevel.DEFERRED_ACKS;
     }
 
+    boolean mayReplaceChunks() {
+        return level() >= FeatureLevel.LOST_OBJECTS;
+    }
+
     boolean mayArchive() {
         return level() >= FeatureLevel.TIER;
     }

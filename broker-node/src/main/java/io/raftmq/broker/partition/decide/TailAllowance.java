@@ -37,6 +37,11 @@ public final class TailAllowance {
         return offsets;
     }
 
+    /** False if the group keeps all its outstanding messages. */
+    boolean applies() {
+        return group.spilled().counts().tails() > 0;
+    }
+
     /** Returns how many messages at the start of an outstanding run are kept, and deducts them. */
     long take(Run run) {
         Tail tail = group.spilled().tails().covering(run);

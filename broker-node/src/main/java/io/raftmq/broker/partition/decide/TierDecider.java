@@ -4,7 +4,9 @@ import io.raftmq.broker.partition.format.TierRecord;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
+import io.raftmq.broker.partition.model.tier.ChunkRow;
 import io.raftmq.broker.partition.model.tier.DeadChunk;
+import io.raftmq.broker.partition.model.tier.EntryRange;
 import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
@@ -13,7 +15,7 @@ import io.raftmq.meta.record.FeatureLevel;
 import java.util.List;
 
 /**
- * Decides what is archived, what stays local, and which chunks are dropped. Except for {@link #decideArchived}, a result of true means that
+ * Decides what is archived, what stays local, and which chunks are dropped. Except for {@link #decideArchived} and {@link #decideReplace}, a result of true means that
  * the decision stopped short, and is to be repeated once it is applied.
  */
 public final class TierDecider {
@@ -103,6 +105,22 @@ public final class TierDecider {
                         new TierRecord.KeepLocalFrom(end[0] == target.index() ? target : boundary(end[0])),
                         seen[0] > BODIES_PER_STEP,
                         nowMs);
+    }
+
+    /** Lists the object that was rebuilt from a damaged one. False if that is no longer live. */
+    public Decision<Boolean> decideReplace(Chunk damaged, Chunk rebuilt, List<EntryRange> lost, long nowMs) {
+        Decision.Refused<Boolean> refused = pipeline.refused();
+        if (refused != null) {
+            return refused;
+        } else if (!pipeline.mayReplaceChunks()) {
+            return Decision.Refused.lasting(
+                    ErrorCode.FEATURE_LEVEL,
+                    "giving up archived messages requires feature level " + FeatureLevel.LOST_OBJECTS);
+        }
+        List<EntryRange> listed = lost.stream().limit(ChunkRow.MAX_LOST).toList();
+        return damaged.equals(archive.chunkOf(damaged.firstIndex()))
+                ? propose(new TierRecord.ReplaceChunk(rebuilt, listed), true, nowMs)
+                : new Decision.Done<>(false);
     }
 
     /** Marks the chunks that nothing refers to any more. */

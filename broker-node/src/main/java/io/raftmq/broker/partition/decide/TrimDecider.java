@@ -66,6 +66,11 @@ final class TrimDecider {
         return Math.max(queue.start(), Math.min(target, firstWaitingRetry(retention, nowMs)));
     }
 
+    /** The parked messages that each group loses if retention moves the queue's start to an offset. */
+    Map<String, Long> parkedLostBelow(long offset) {
+        return keeper.preview(pipeline.view().head.logStart(), offset);
+    }
+
     void openLedgers(Supplier<Map<String, Long>> subscribers, long time) {
         if (pipeline.keepsLedgers() && hasRoomForLedger()) {
             subscribers.get().forEach((group, version) -> openLedger(group, version, time));

@@ -84,9 +84,7 @@ final class TrimKeeper {
         List<Of> found = new ArrayList<>();
         for (ConsumerGroup group : pipeline.view().groups.all()) {
             TailAllowance allowance = new TailAllowance(group, pipeline.limits());
-            for (Run run : DeadLetterNames.isReader(group.name())
-                    ? List.<Run>of()
-                    : group.outstanding().within(start, end, most + 1)) {
+            for (Run run : passed(group, start, end, most + 1)) {
                 long keptEnd = run.first() + allowance.take(run);
                 for (Kept place : places.places(group, run.first(), keptEnd)) {
                     found.add(new Of(group, new OffsetRange(place.first(), place.count()), place));
@@ -100,6 +98,26 @@ final class TrimKeeper {
             }
         }
         return found;
+    }
+
+    /** How many outstanding messages in [start, end) each group would lose. Changes nothing. */
+    Map<String, Long> preview(long start, long end) {
+        Map<String, Long> lost = new TreeMap<>();
+        for (ConsumerGroup group : pipeline.view().groups.all()) {
+            TailAllowance allowance = new TailAllowance(group, pipeline.limits());
+            List<Run> page = allowance.applies() ? passed(group, start, end, MOST_PLACES) : List.of();
+            while (!page.isEmpty()) {
+                page.forEach(run -> lost.merge(group.name(), run.count() - allowance.take(run), Long::sum));
+                page = passed(group, page.get(page.size() - 1).end(), end, MOST_PLACES);
+            }
+        }
+        return lost;
+    }
+
+    private static List<Run> passed(ConsumerGroup group, long start, long end, int most) {
+        return start >= end || DeadLetterNames.isReader(group.name())
+                ? List.of()
+                : group.outstanding().within(start, end, most);
     }
 
     private Map<String, Long> append(List<Of> wanted, Disposition why, long time) {

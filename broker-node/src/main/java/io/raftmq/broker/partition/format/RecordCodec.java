@@ -157,7 +157,8 @@ public final class RecordCodec {
             case RecordType.DELETE_GROUP -> new DeleteGroup(number(from));
             case RecordType.EVICT_GROUP -> new PartitionRecord.EvictGroup(number(from));
             case RecordType.CUT_BATCH -> CutBatchCodec.read(from);
-            case RecordType.ARCHIVED, RecordType.KEEP_LOCAL_FROM, RecordType.DROP_CHUNKS -> TierCodec.read(type, from);
+            case RecordType.ARCHIVED, RecordType.KEEP_LOCAL_FROM, RecordType.DROP_CHUNKS, RecordType.REPLACE_CHUNK ->
+                TierCodec.read(type, from);
             case RecordType.SEAL -> new PartitionRecord.Seal();
             case RecordType.TRIM -> new Trim(from.varint(), from.varint(), from.varint());
             case RecordType.PACK_KEYS -> new PartitionRecord.PackKeys();

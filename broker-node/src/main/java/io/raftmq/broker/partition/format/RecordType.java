@@ -78,6 +78,7 @@ public final class RecordType {
     static final int ARCHIVED = 100;
     static final int KEEP_LOCAL_FROM = 101;
     static final int DROP_CHUNKS = 102;
+    static final int REPLACE_CHUNK = 103;
 
     private RecordType() {}
 
@@ -130,6 +131,7 @@ public final class RecordType {
             case PUT_RETRY_KEYS -> FeatureLevel.RETRY_KEYS;
             case EVICT_GROUP, SEAL -> FeatureLevel.DORMANT_GROUPS;
             case ARCHIVED, KEEP_LOCAL_FROM, DROP_CHUNKS -> FeatureLevel.TIER;
+            case REPLACE_CHUNK -> FeatureLevel.LOST_OBJECTS;
             case CUT_BATCH -> FeatureLevel.TOPIC_TRIM;
             case OWN_HELD -> FeatureLevel.OWNERS;
             case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;

@@ -3,7 +3,9 @@ package io.raftmq.broker.partition.format;
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.model.tier.ChunkRow;
+import io.raftmq.broker.partition.model.tier.EntryRange;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 
 /** The bodies of {@link TierRecord}s. */
@@ -24,6 +26,10 @@ final class TierCodec {
             write(r.from(), to);
             return RecordType.KEEP_LOCAL_FROM;
         }
+        if (record instanceof TierRecord.ReplaceChunk r) {
+            writeRanges(r.lost(), write(r.chunk(), to.varint(r.chunk().firstIndex())));
+            return RecordType.REPLACE_CHUNK;
+        }
         TierRecord.DropChunks r = (TierRecord.DropChunks) record;
         to.varint(r.deadThrough()).varint(r.removeThrough());
         return RecordType.DROP_CHUNKS;
@@ -31,15 +37,29 @@ final class TierCodec {
 
     /** Writes all but the first index, which a row has in its key. */
     static ByteSink write(Chunk chunk, List<Long> lost, ByteSink to) {
-        to.varint(chunk.lastIndex())
+        write(chunk, to).varint(lost.size());
+        lost.forEach(to::varint);
+        return to;
+    }
+
+    private static ByteSink write(Chunk chunk, ByteSink to) {
+        return to.varint(chunk.lastIndex())
                 .varint(chunk.lastTerm())
                 .varint(chunk.size())
                 .raw(ByteBuffer.wrap(chunk.sha256Bytes()))
                 .raw(ByteBuffer.wrap(chunk.origin().clusterHashBytes()))
-                .i64(chunk.origin().topicUid())
-                .varint(lost.size());
-        lost.forEach(to::varint);
-        return to;
+                .i64(chunk.origin().topicUid());
+    }
+
+    static void writeRanges(List<EntryRange> ranges, ByteSink to) {
+        to.varint(ranges.size());
+        ranges.forEach(range -> to.varint(range.first()).varint(range.last()));
+    }
+
+    static List<EntryRange> ranges(ByteSource from) {
+        EntryRange[] ranges = new EntryRange[from.varint(0, ChunkRow.MAX_LOST)];
+        Arrays.setAll(ranges, i -> new EntryRange(from.varint(), from.varint()));
+        return List.of(ranges);
     }
 
     static void write(ArchiveTotals.Boundary boundary, ByteSink to) {
@@ -52,6 +72,7 @@ final class TierCodec {
                 new TierRecord.Archived(
                         from.varint(), chunk(from.varint(), from), lost(from), from.varint(), from.varint());
             case RecordType.KEEP_LOCAL_FROM -> new TierRecord.KeepLocalFrom(boundary(from));
+            case RecordType.REPLACE_CHUNK -> new TierRecord.ReplaceChunk(chunk(from.varint(), from), ranges(from));
             default -> new TierRecord.DropChunks(from.varint(), from.varint());
         };
     }

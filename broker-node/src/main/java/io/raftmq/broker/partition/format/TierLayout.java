@@ -27,16 +27,24 @@ public final class TierLayout {
     }
 
     public static byte[] value(ChunkRow row) {
-        return TierCodec.write(row.chunk(), row.lost(), new ByteSink(96))
+        ByteSink value = TierCodec.write(row.chunk(), row.lost(), new ByteSink(96))
                 .varint(row.bytesBefore())
-                .varint(row.deadSinceMs())
-                .toArray();
+                .varint(row.deadSinceMs());
+        ChunkRow.Replacement replacement = row.replacement();
+        if (replacement != null) {
+            TierCodec.writeRanges(replacement.lost(), value.varint(replacement.originalSize()));
+        }
+        return value.toArray();
     }
 
     public static ChunkRow row(byte[] key, byte[] value) {
         ByteSource from = new ByteSource(value);
         ChunkRow row = new ChunkRow(
-                TierCodec.chunk(StateKeys.longOf(key), from), TierCodec.lost(from), from.varint(), from.varint());
+                TierCodec.chunk(StateKeys.longOf(key), from),
+                TierCodec.lost(from),
+                from.varint(),
+                from.varint(),
+                from.left() == 0 ? null : new ChunkRow.Replacement(from.varint(), TierCodec.ranges(from)));
         from.end();
         return row;
     }

@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.format;
 
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
+import io.raftmq.broker.partition.model.tier.EntryRange;
 import java.util.List;
 
 /** A change of the partition's archive. Needs feature level 4. */
@@ -22,4 +23,7 @@ public sealed interface TierRecord extends PartitionRecord {
 
     /** Marks the chunks up to {@code deadThrough} as dead, and removes the rows of dead ones up to {@code removeThrough}. */
     record DropChunks(long deadThrough, long removeThrough) implements TierRecord {}
+
+    /** Replaces the live chunk of the same entries by one in which the {@code lost} ones are tombstones. Needs feature level 5. */
+    record ReplaceChunk(Chunk chunk, List<EntryRange> lost) implements TierRecord {}
 }

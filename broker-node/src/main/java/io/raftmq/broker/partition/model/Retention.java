@@ -12,6 +12,8 @@ package io.raftmq.broker.partition.model;
  */
 public record Retention(long maxAgeMs, long maxBytes, long pressedBelow, String retriesOf, long retriesMaxAgeMs) {
 
+    public static final Retention UNLIMITED = new Retention(-1, -1, 0);
+
     public Retention(long maxAgeMs, long maxBytes, long pressedBelow) {
         this(maxAgeMs, maxBytes, pressedBelow, "", -1);
     }

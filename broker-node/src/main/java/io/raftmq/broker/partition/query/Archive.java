@@ -7,8 +7,11 @@ import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.model.tier.ChunkRow;
 import io.raftmq.broker.partition.model.tier.DeadChunk;
+import io.raftmq.broker.partition.model.tier.EntryContents;
+import io.raftmq.broker.partition.model.tier.EntryRange;
 import io.raftmq.broker.partition.state.HeldTables;
 import io.raftmq.broker.partition.state.PartitionHead;
+import io.raftmq.broker.partition.state.QueueIndex;
 import io.raftmq.store.StateReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,10 +117,29 @@ public final class Archive {
         return row != null && row.isLive() && row.chunk().contains(index) ? row.chunk() : null;
     }
 
-    /** Whether the entry had been given up when it was archived. */
+    /** Whether the entry is archived, and was given up. */
     public boolean isLost(long index) {
         ChunkRow row = index <= archivedTo() ? floor(index) : null;
-        return row != null && row.lost().contains(index);
+        return row != null && row.isLost(index);
+    }
+
+    /** Whether the state refers to entries that are only in the store. */
+    public boolean needsStore() {
+        return !isEmpty() && trimmableRaftIndex() < localFrom();
+    }
+
+    /** What would be lost with these entries. */
+    public EntryContents contents(EntryRange entries) {
+        QueueIndex queue = new QueueIndex(state, head);
+        boolean[] needed = {false};
+        bodies.bodies(entries.first(), entries.last() + 1, body -> {
+            needed[0] = body.isNeeded(head.logStart());
+            return !needed[0];
+        });
+        return new EntryContents(
+                queue.firstWhere(batch -> batch.queuedIndex() >= entries.first()),
+                queue.firstWhere(batch -> batch.queuedIndex() > entries.last()),
+                needed[0]);
     }
 
     /** The live or dead chunk with this entry, or null. */

@@ -100,6 +100,7 @@ public final class ReplayAfterGap {
             TierRecord.Archived.class,
             TierRecord.KeepLocalFrom.class,
             TierRecord.DropChunks.class,
+            TierRecord.ReplaceChunk.class,
             TransactionRecord.CheckTransactions.class);
 
     private final PartitionState state;

@@ -15,8 +15,9 @@ final class TierReplay {
         ArchiveTotals totals = state.head.archive();
         if (record instanceof TierRecord.Archived r) {
             if (r.previousTo() == totals.archivedTo() && r.chunk().firstIndex() > totals.archivedTo()) {
-                put(new ChunkRow(r.chunk(), r.lost(), totals.added().bytes(), 0), state);
-                state.head.archive(totals.withAdded(r.chunk(), r.endOffset(), r.queuedBytes()));
+                ChunkRow row = new ChunkRow(r.chunk(), r.lost(), totals.added().bytes(), 0, null);
+                put(row, state);
+                state.head.archive(totals.withAdded(row, r.endOffset(), r.queuedBytes()));
             }
         } else if (record instanceof TierRecord.KeepLocalFrom r) {
             if (r.from().index() > totals.local().index()
@@ -25,6 +26,12 @@ final class TierReplay {
             }
         } else if (record instanceof TierRecord.DropChunks r) {
             drop(r, state, timeMs);
+        } else if (record instanceof TierRecord.ReplaceChunk r) {
+            for (ChunkRow row : rows(r.chunk().firstIndex() - 1, r.chunk().lastIndex(), state)) {
+                if (row.isLive() && row.chunk().entries().equals(r.chunk().entries())) {
+                    put(row.replacedBy(r.chunk(), r.lost()), state);
+                }
+            }
         } else {
             throw PartitionState.noReplayFor(record);
         }
@@ -37,11 +44,11 @@ final class TierReplay {
                 Math.min(record.removeThrough(), totals.dead().lastIndex()),
                 state)) {
             state.overlay.delete(TierLayout.key(row.chunk().firstIndex()));
-            totals = totals.withRemoved(row.chunk());
+            totals = totals.withRemoved(row);
         }
         for (ChunkRow row : rows(totals.dead().lastIndex(), record.deadThrough(), state)) {
-            put(new ChunkRow(row.chunk(), row.lost(), row.bytesBefore(), Math.max(1, timeMs)), state);
-            totals = totals.withDead(row.chunk());
+            put(row.deadSince(timeMs), state);
+            totals = totals.withDead(row);
         }
         state.head.archive(totals);
     }

@@ -3,7 +3,9 @@ package io.raftmq.broker.replica.archive;
 import io.netty.buffer.ByteBuf;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.metrics.TierCounters;
+import io.raftmq.broker.partition.model.tier.EntryRange;
 import io.raftmq.client.objectstore.ChunkFormat;
+import io.raftmq.client.objectstore.ObjectRefusedException;
 import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MalformedException;
@@ -51,6 +53,7 @@ public final class ArchiveCache implements AutoCloseable {
     private static final int LARGE_RANGE_BYTES = 1 << 20;
     private static final int MAX_TABLE_RANGES = 65_536;
     private static final int MAX_REMEMBERED = 1_024;
+    private static final int MAX_DAMAGED = 64;
     private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long DISKLESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -89,6 +92,10 @@ public final class ArchiveCache implements AutoCloseable {
     private final CacheSpace disk;
     private final CacheSpace memory;
     private final Map<ArchivedChunk, List<ChunkRange>> tables = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The damaged chunks that were examined, divided so that their intact entries stay readable. */
+    private final Map<ArchivedChunk, List<ChunkRange>> damaged = new LinkedHashMap<>(16, 0.75f, true);
+
     private final Map<RangeKey, Load> loads = new HashMap<>();
     private final Queue<Load> queue = new ArrayDeque<>();
     private final Set<ArchivedChunk> reported = new HashSet<>();
@@ -170,18 +177,17 @@ public final class ArchiveCache implements AutoCloseable {
         load.wantedNanos = scheduler.nanoTime();
         startQueued();
         if (load.failure != null && !load.failure.getArchiveUnavailable()) {
+            // Not done by the load itself: its chunk may have expired meanwhile, and then nobody asks again.
             counters.damaged.add(chunk.key(), index, index);
-            reportDamage(chunk, load.failure);
+            counters.damagedObjects.add(remember(reported, chunk) ? 1 : 0);
         }
         return load.failure;
     }
 
-    /** Not done by the load itself: its chunk may have expired and been deleted meanwhile, and then nobody asks again. */
-    private void reportDamage(ArchivedChunk chunk, Failure failure) {
-        if (remember(reported, chunk)) {
-            counters.damagedObjects.increment();
-            LOG.error("group {}: {}", chunk.group(), failure.getMessage());
-        }
+    /** The entries whose load succeeds or fails with that of an entry. */
+    public synchronized EntryRange loadedWith(ArchivedChunk chunk, long index) {
+        ChunkRange range = keyOf(chunk, index).range();
+        return range == null ? chunk.chunk().entries() : new EntryRange(range.firstIndex(), range.lastIndex());
     }
 
     /**
@@ -250,6 +256,7 @@ public final class ArchiveCache implements AutoCloseable {
             disk.removeIf(range -> true);
             memory.removeIf(range -> true);
             tables.clear();
+            damaged.clear();
             outage = "";
             queue.clear();
             List.copyOf(loads.values()).forEach(this::forget);
@@ -291,10 +298,11 @@ public final class ArchiveCache implements AutoCloseable {
     }
 
     private RangeKey keyOf(ArchivedChunk chunk, long index) {
-        if (fetcher.isSmall(chunk)) {
+        List<ChunkRange> divided = damaged.getOrDefault(chunk, List.of());
+        if (divided.isEmpty() && fetcher.isSmall(chunk)) {
             return new RangeKey(chunk, ChunkFetcher.whole(chunk));
         }
-        for (ChunkRange range : tables.getOrDefault(chunk, List.of())) {
+        for (ChunkRange range : divided.isEmpty() ? tables.getOrDefault(chunk, List.of()) : divided) {
             if (index <= range.lastIndex()) {
                 return new RangeKey(chunk, range);
             }
@@ -367,6 +375,8 @@ public final class ArchiveCache implements AutoCloseable {
             } else {
                 keep(load, range, fetcher.fetch(chunk, range), space);
             }
+        } catch (MalformedException e) {
+            examine(load, space, e);
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             failed(load, space, e);
         } finally {
@@ -378,15 +388,53 @@ public final class ArchiveCache implements AutoCloseable {
         }
     }
 
-    private synchronized void tableLoaded(Load load, List<ChunkRange> ranges) {
-        if (!loads.remove(load.key, load)) {
+    /** Fails a load that met damage, unless the chunk can be divided anew. */
+    private void examine(Load load, CacheSpace space, MalformedException damage) {
+        ArchivedChunk chunk = load.key.chunk();
+        try {
+            examined(load, space, damage, wasExamined(chunk) ? null : fetcher.aroundDamage(chunk));
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            failed(load, space, e);
+        }
+    }
+
+    private synchronized boolean wasExamined(ArchivedChunk chunk) {
+        return damaged.containsKey(chunk);
+    }
+
+    private synchronized void examined(
+            Load load, CacheSpace space, MalformedException damage, @Nullable List<ChunkRange> ranges) {
+        ArchivedChunk chunk = load.key.chunk();
+        if (ranges != null) {
+            putBounded(damaged, chunk, ranges, MAX_DAMAGED);
+        }
+        if (ranges == null || keyOf(chunk, load.index).equals(load.key)) {
+            failed(load, space, damage);
             return;
         }
-        ArchivedChunk chunk = load.key.chunk();
-        tables.put(chunk, ranges);
-        if (tables.size() > maxTables) {
-            tables.remove(tables.keySet().iterator().next());
+        space.cancel(load.bytes());
+        if (loads.remove(load.key, load)) {
+            loadAgain(load);
         }
+    }
+
+    private static <K, V> void putBounded(Map<K, V> map, K key, V value, int max) {
+        map.put(key, value);
+        if (map.size() > max) {
+            map.remove(map.keySet().iterator().next());
+        }
+    }
+
+    private synchronized void tableLoaded(Load load, List<ChunkRange> ranges) {
+        if (loads.remove(load.key, load)) {
+            putBounded(tables, load.key.chunk(), ranges, maxTables);
+            loadAgain(load);
+        }
+    }
+
+    /** Goes on with a load after its chunk's ranges have become known. */
+    private void loadAgain(Load load) {
+        ArchivedChunk chunk = load.key.chunk();
         if (load.listeners.isEmpty()) {
             prefetch(chunk, load.index);
         }
@@ -435,7 +483,7 @@ public final class ArchiveCache implements AutoCloseable {
         }
         counters.readFailures.increment();
         String key = load.key.chunk().key();
-        if (why instanceof MalformedException) {
+        if (why instanceof MalformedException || why instanceof ObjectRefusedException) {
             load.failure = Failures.of(
                     ErrorCode.DAMAGED_DATA,
                     "object " + key + " of the tier store cannot be used: " + why.getMessage(),

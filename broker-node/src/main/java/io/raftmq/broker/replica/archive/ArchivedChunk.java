@@ -5,7 +5,7 @@ import io.raftmq.store.GroupId;
 
 /** A chunk and its partition, which together name an object. */
 public record ArchivedChunk(GroupId group, Chunk chunk) {
-    String key() {
+    public String key() {
         return TierStore.key(group, chunk);
     }
 

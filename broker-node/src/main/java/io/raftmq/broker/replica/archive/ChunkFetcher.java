@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Fetches and verifies parts of chunks. An {@link IOException} is a failure of the store, and a {@link MalformedException} a missing
+ * Fetches and verifies parts of chunks. An {@link IOException} is a failure or refusal of the store, and a {@link MalformedException} a missing
  * or damaged object. Thread-safe.
  */
 final class ChunkFetcher {
+    private static final int MAX_RANGES = 1_024;
+
     /**
      * @param positions of each entry within {@code bytes}, and the end of the last
      * @param lost the indexes of entries that were given up
@@ -60,6 +62,18 @@ final class ChunkFetcher {
             }
         }
         return List.copyOf(ranges);
+    }
+
+    /** Reads the whole object, and divides it around its damage. Empty if that does not help. Blocks; holds one object at a time. */
+    synchronized List<ChunkRange> aroundDamage(ArchivedChunk of) throws IOException {
+        counters.readRequests.increment();
+        byte[] content = store.get(of.key(), 0, (int) of.chunk().size());
+        if (content == null) {
+            return List.of();
+        }
+        counters.readBytes.add(content.length);
+        List<ChunkRange> ranges = new DamagedChunk(of, content).ranges(rangeBytes);
+        return ranges.size() > MAX_RANGES ? List.of() : ranges;
     }
 
     /** Checks the CRC and the index of each entry. Blocks. */

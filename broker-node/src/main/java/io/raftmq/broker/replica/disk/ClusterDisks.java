@@ -5,6 +5,7 @@ import io.raftmq.broker.replica.host.PeerSpace;
 import io.raftmq.client.wire.proto.DiskLevel;
 import io.raftmq.client.wire.proto.DiskStatus;
 import io.raftmq.client.wire.proto.ReplicaName;
+import io.raftmq.client.wire.proto.StoreAccess;
 import io.raftmq.client.wire.proto.TrimTarget;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
@@ -67,6 +68,11 @@ public final class ClusterDisks implements PeerSpace {
             return status.getTierShareBytes() > 0
                     && tierSends.left() <= bytes
                     && unarchived > status.getTierShareBytes() / 2;
+        }
+
+        boolean hasBetterStoreThan(Entry other) {
+            return other.status.getStore() != StoreAccess.STORE_UNKNOWN
+                    && status.getStoreValue() > other.status.getStoreValue();
         }
 
         boolean isAmple() {
@@ -140,6 +146,11 @@ public final class ClusterDisks implements PeerSpace {
         return of(nodeId);
     }
 
+    /** Whether the peer would not hand a leadership back for lack of space. */
+    boolean keepsLeaderships(PeerAddress peer) {
+        return mayLead(peer) || of(peer).status().getLevel() == DiskLevel.DISK_TIGHT;
+    }
+
     private int nodeAt(PeerAddress peer) {
         return image.get().nodeAt(peer).map(Node::id).orElse(Replica.UNKNOWN_NODE);
     }
@@ -147,6 +158,11 @@ public final class ClusterDisks implements PeerSpace {
     @Override
     public boolean mayLead(PeerAddress peer) {
         return of(peer).isAmple() || (!of(peer).isFull() && !own().isAmple());
+    }
+
+    @Override
+    public boolean lacksStore(PeerAddress peer) {
+        return own().hasBetterStoreThan(of(peer));
     }
 
     @Override

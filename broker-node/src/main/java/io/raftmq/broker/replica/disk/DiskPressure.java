@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -60,6 +61,8 @@ public final class DiskPressure implements AutoCloseable {
     private final RaftStore store;
     private final LiveSettings settings;
     private final Supplier<MetadataImage> image;
+    private final BooleanSupplier imageIsFresh;
+    private final StoreHandover storeHandover;
     private final StatusExchange exchange;
     private final EarlyTrims trims;
     private final TierPressure tiered;
@@ -89,12 +92,15 @@ public final class DiskPressure implements AutoCloseable {
             PeerLinks links,
             LiveSettings settings,
             TierStore tier,
-            Supplier<MetadataImage> image) {
+            Supplier<MetadataImage> image,
+            BooleanSupplier imageIsFresh) {
         this.disk = disk;
         this.disks = disks;
         this.store = store;
         this.settings = settings;
         this.image = image;
+        this.imageIsFresh = imageIsFresh;
+        storeHandover = new StoreHandover(tier, partitions, disks);
         tiered = new TierPressure(tier, disk, disks, partitions, store);
         exchange = new StatusExchange(links, disks);
         trims = new EarlyTrims(partitions, disks, settings, store);
@@ -125,6 +131,7 @@ public final class DiskPressure implements AutoCloseable {
         if (!disks.own().isAmple()
                 || !disks.own().paused().isEmpty()
                 || !disks.own().trims().isEmpty()
+                || storeHandover.isFailing(now)
                 || usage.getRoomBytes() < ANNOUNCE_BELOW_BYTES) {
             announceUntil = round + ROUNDS_AFTER_RELIEF;
         }
@@ -133,7 +140,10 @@ public final class DiskPressure implements AutoCloseable {
         }
         pause.review();
         tiered.apply(image.get());
-        trims.apply(image.get());
+        if (imageIsFresh.getAsBoolean()) {
+            trims.apply(image.get());
+        }
+        storeHandover.apply(now, System.nanoTime());
         if (disk.isShort()) {
             leaders.handOver(System.nanoTime());
         }
@@ -166,6 +176,7 @@ public final class DiskPressure implements AutoCloseable {
         disks.heard(status.setNodeId(disks.nodeId())
                 .setSequence(++round)
                 .setLevel(reading.level())
+                .setStore(storeHandover.access())
                 .setSendBytes(reading.forSends())
                 .setBytesToFree(reading.toFree())
                 .setBytesToForce(reading.toForce())

@@ -59,14 +59,22 @@ public final class SendGate {
         long unarchived = sizes.unarchived() + (waiting < MIN_WAITING_BYTES ? 0 : waiting);
         Set<PeerAddress> voters = group.membership().voters();
         int lacking = 0;
+        int indexFull = 0;
         for (PeerAddress voter : voters) {
             ClusterDisks.Entry node = disks.of(voter);
             lacking += node.admitsTiered(unarchived, bytes) ? 0 : 1;
+            indexFull += node.status().getTierIndexFull() ? 1 : 0;
             if (uploads && sizes.unarchived() > 0 && node.needsUpload(unarchived, bytes)) {
                 tier.uploadNow(partition.id());
             }
         }
-        if (lacking <= voters.size() / 2) {
+        if (indexFull > voters.size() / 2) {
+            return Failures.of(
+                    ErrorCode.DISK_FULL,
+                    "the disk is nearly full, and has no room for the index of tiered topic " + topic.name()
+                            + "; add space, or shorten the retention of tiered topics",
+                    RETRY_MS);
+        } else if (lacking <= voters.size() / 2) {
             return null;
         }
         boolean soon = uploads && tier.lastFailure().isEmpty();

@@ -60,15 +60,15 @@ final class TierPressure {
             return reading;
         }
         tiered = partitions.all().stream()
-                .filter(replica -> image.topic(replica.id().topicUid())
-                        .filter(replica.status().tierSizes()::isTiered)
-                        .isPresent())
+                .filter(replica -> replica.isTiered(image))
                 .toList();
         long capacity = disk.capacityBytes();
+        long index = disk.isFileSystemTight() ? indexBytes() : 0; // it does not count toward log.max.bytes
         status.setTierShareBytes(TierRoom.share(capacity, tiered.size()))
                 .setTierSendBytes(TierRoom.forSends(disk.roomBytes(), capacity))
+                .setTierIndexFull(TierRoom.isIndexFull(reading, index, capacity))
                 .addAllTrims(targets(room.toFree(reading, capacity)));
-        return room.forOthers(reading, logBytes(), System.nanoTime());
+        return room.forOthers(reading, logBytes(), TierRoom.indexPeak(index, capacity), System.nanoTime());
     }
 
     /** Whether tiered replicas lack room, so that trimmed entries should give their space back soon. */
@@ -152,6 +152,14 @@ final class TierPressure {
                         .setArchivedBelow(each.getValue().end())
                         .build())
                 .toList();
+    }
+
+    private long indexBytes() {
+        return tiered.stream()
+                .mapToLong(replica -> replica.id().topicUid())
+                .distinct()
+                .map(store::stateBytes)
+                .sum();
     }
 
     /** Pending timers stay local, and have their own limit. */

@@ -48,11 +48,22 @@ final class TierRoom {
         return Math.max(0, roomBytes - shares(capacity)) / DiskWatch.LEADERS;
     }
 
+    /** The space that an index can take: a compaction writes new files before it deletes the old ones. */
+    static long indexPeak(long indexBytes, long capacity) {
+        return indexBytes + Math.min(indexBytes, shares(capacity));
+    }
+
+    /** Whether the index keeps the disk so far above the threshold that its topics must stop, before all others have to. */
+    static boolean isIndexFull(DiskWatch.Reading disk, long indexBytes, long capacity) {
+        return Math.min(indexBytes, disk.toForce()) > shares(capacity);
+    }
+
     /**
      * What other topics have to free. No unconsumed message goes for the bytes of tiered topics, and consumed ones go only if the tier
      * does not end the shortage soon. Bytes that were just trimmed still count, since the log may not report them as reclaimable yet.
+     * No upload frees the index, so consumed messages go for it at once.
      */
-    DiskWatch.Reading forOthers(DiskWatch.Reading disk, long tierBytes, long nowNanos) {
+    DiskWatch.Reading forOthers(DiskWatch.Reading disk, long tierBytes, long indexBytes, long nowNanos) {
         recent.removeIf(sample -> sample.bytes() <= tierBytes || nowNanos - sample.nanos() > SETTLE_NANOS);
         recent.add(new Sample(nowNanos, tierBytes));
         long peak = recent.getFirst().bytes();
@@ -65,7 +76,7 @@ final class TierRoom {
                 disk.reclaimable(),
                 disk.forSends(),
                 nowNanos - since > SETTLE_NANOS ? disk.toFree() : Math.max(0, disk.toFree() - peak),
-                Math.max(0, disk.toForce() - peak),
+                Math.max(0, disk.toForce() - peak - indexBytes),
                 disk.toRelease());
     }
 

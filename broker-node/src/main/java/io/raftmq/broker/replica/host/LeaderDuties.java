@@ -1,6 +1,7 @@
 package io.raftmq.broker.replica.host;
 
 import io.raftmq.broker.cluster.PartitionReports;
+import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.replica.runtime.Audience;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Partitions;
@@ -110,11 +111,12 @@ final class LeaderDuties {
             return true;
         }
         for (LeaderBalance.Transfer transfer : due) {
-            if (!peers.mayLead(transfer.to())) {
-                attempts.reset(transfer.group()); // the lead returns as soon as there is room
+            PartitionRuntime runtime = partitions.get(transfer.group());
+            if (!peers.mayLead(transfer.to())
+                    || (runtime != null && runtime.isTiered(image) && peers.lacksStore(transfer.to()))) {
+                attempts.reset(transfer.group()); // the lead returns as soon as the peer can take it
                 continue;
             }
-            PartitionRuntime runtime = partitions.get(transfer.group());
             RaftGroup group = runtime == null ? null : runtime.group();
             if (runtime != null
                     && group != null
@@ -141,8 +143,8 @@ final class LeaderDuties {
         return transfers;
     }
 
-    /** Lets go of what need not be kept, on the replicas of {@code whose} partitions that are hosted here. */
-    void applyRetention(MetadataImage image, Predicate<GroupId> whose) {
+    /** Lets go of what need not be kept, on the replicas of {@code whose} partitions that are hosted here. Nothing expires by stale settings. */
+    void applyRetention(boolean fresh, MetadataImage image, Predicate<GroupId> whose) {
         Retentions retentions = new Retentions(image);
 
         for (PartitionRuntime runtime : partitions.all()) {
@@ -152,9 +154,11 @@ final class LeaderDuties {
             Topic topic = image.topic(runtime.id().topicUid()).orElse(null);
             RaftGroup group = runtime.group();
             if (topic != null && group != null) {
-                runtime.expireKeys(topic.config().dedupeWindowMs());
+                if (fresh) {
+                    runtime.expireKeys(topic.config().dedupeWindowMs());
+                }
                 runtime.applyRetention(
-                        retentions.of(topic),
+                        fresh ? retentions.of(topic) : Retention.UNLIMITED,
                         Subscribers.of(image, runtime.id().topicUid()),
                         () -> Audience.firstVersions(subscribed.to(topic.name(), image), topic.name()));
             }

@@ -25,6 +25,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -66,6 +67,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     private final DiskWatch disk;
     private final ReplicaLimit limit;
     private final Supplier<MetadataImage> image;
+    private final BooleanSupplier imageIsFresh;
     private final LongSupplier epoch;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1, new io.netty.util.concurrent.DefaultThreadFactory("partition-host", true));
@@ -100,6 +102,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
             PeerSpace peers,
             Quarantine quarantine,
             Supplier<MetadataImage> image,
+            BooleanSupplier imageIsFresh,
             LongSupplier epoch) {
         this.store = store;
         this.self = self;
@@ -114,6 +117,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         this.limit = new ReplicaLimit(nodeId, services.limits().replicaLimit());
         this.quarantine = quarantine;
         this.image = image;
+        this.imageIsFresh = imageIsFresh;
         this.epoch = epoch;
         this.lookedNanos = services.monotonicNanos().getAsLong() - LOOK_APART.toNanos();
         this.replicas =
@@ -143,11 +147,13 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
 
         every(RELIEVE_DISK_EVERY, () -> {
             if (disk.bytesToFree() > 0) {
-                duties.applyRetention(image.get(), all -> true);
+                duties.applyRetention(imageIsFresh.getAsBoolean(), image.get(), all -> true);
             }
         });
         Turns retention = new Turns(services.limits().retentionCheck());
-        every(retention.apart(), () -> duties.applyRetention(image.get(), retention.next()));
+        every(
+                retention.apart(),
+                () -> duties.applyRetention(imageIsFresh.getAsBoolean(), image.get(), retention.next()));
     }
 
     /** The metadata changed; what follows from it is done soon. */

@@ -14,6 +14,11 @@ public interface PeerSpace {
         return true;
     }
 
+    /** Whether the peer has worse access to the tier's store than this node. */
+    default boolean lacksStore(PeerAddress peer) {
+        return false;
+    }
+
     /** Whether the peer's replica takes no entries for lack of space. */
     default boolean isPaused(PeerAddress peer, GroupId id) {
         return false;
@@ -26,6 +31,11 @@ public interface PeerSpace {
             @Override
             public boolean mayLead(PeerAddress peer) {
                 return space.mayLead(peer) && !unfit.test(peer);
+            }
+
+            @Override
+            public boolean lacksStore(PeerAddress peer) {
+                return space.lacksStore(peer);
             }
 
             @Override

@@ -51,6 +51,7 @@ public final class ArchiveReads {
     private final RaftGroup group;
     private final PartitionMachine machine;
     private final BatchReader reader;
+    private final DamageReports damage;
     private final @Nullable ArchiveCache cache;
     private final Executor loop;
     private final Runnable onLoad;
@@ -62,10 +63,16 @@ public final class ArchiveReads {
 
     /** @param loop queues a task, which it may drop after {@link #close} */
     public ArchiveReads(
-            RaftGroup group, PartitionMachine machine, BatchReader reader, Executor loop, Runnable retryPolls) {
+            RaftGroup group,
+            PartitionMachine machine,
+            BatchReader reader,
+            DamageReports damage,
+            Executor loop,
+            Runnable retryPolls) {
         this.group = group;
         this.machine = machine;
         this.reader = reader;
+        this.damage = damage;
         this.cache = reader.archive();
         this.loop = loop;
         this.waits = new LoadWaits(this::isLoaded, this::load, loop);
@@ -138,7 +145,7 @@ public final class ArchiveReads {
 
     /** As {@link #await}, for a caller that should see a damaged object at once, without its client's retries. */
     public void awaitLookup(Call call, QueueEntry batch, Runnable then) {
-        await(call, batch, then, failure -> call.fail(finalIfDamaged(failure)));
+        await(call, batch, then, failure -> call.fail(finalIfDamaged(DamageReports.including(batch, failure))));
     }
 
     public static Failure finalIfDamaged(Failure failure) {
@@ -191,7 +198,7 @@ public final class ArchiveReads {
                     indexOf(batches.get(0)),
                     true,
                     () -> sift(batches, filter, nowMs, then),
-                    failure -> then.accept(new Sifted(List.of(), failure)));
+                    failure -> then.accept(new Sifted(List.of(), DamageReports.including(batches.get(0), failure))));
             return;
         }
         List<QueueEntry> located = new ArrayList<>(count);
@@ -296,8 +303,13 @@ public final class ArchiveReads {
         ArchivedChunk chunk = chunkOf(index);
         if (chunk == null) {
             return null;
+        } else if (cache == null) {
+            return NO_STORE;
         }
-        return cache == null ? NO_STORE : cache.load(chunk, index, onLoad);
+        Failure failure = cache.load(chunk, index, onLoad);
+        return failure == null || failure.getArchiveUnavailable()
+                ? failure
+                : damage.describe(failure, chunk, cache.loadedWith(chunk, index));
     }
 
     private void readAhead(long index) {

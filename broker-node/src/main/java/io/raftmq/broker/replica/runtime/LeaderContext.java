@@ -22,6 +22,7 @@ import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import io.raftmq.broker.partition.result.Portion;
 import io.raftmq.broker.partition.result.Trimmed;
 import io.raftmq.broker.replica.read.ArchiveReads;
+import io.raftmq.broker.replica.read.DamageReports;
 import io.raftmq.broker.replica.read.Parcel;
 import io.raftmq.broker.replica.read.Sifted;
 import io.raftmq.client.wire.ErrorCode;
@@ -100,7 +101,15 @@ public final class LeaderContext {
         this.counted = services.counters().partition(group.id());
         this.inflow = new Inflow(leadsSinceNanos, machine.endOffset());
         this.reads = new ArchiveReads(
-                group, machine, services.reader(), task -> continueWith(now -> task.run()), this::retryPolls);
+                group,
+                machine,
+                services.reader(),
+                new DamageReports(
+                        machine,
+                        services.counters().tier().damaged,
+                        () -> services.tier().nameOf(group.id())),
+                task -> continueWith(now -> task.run()),
+                this::retryPolls);
         this.carryForward = new CarryForward(reads, services.counters().timers(), whileLeading, false);
         this.archiveCarry = new CarryForward(reads, services.counters().timers(), whileLeading, true);
     }
@@ -193,6 +202,7 @@ public final class LeaderContext {
         }
         carryForward.begin(this, false);
         archiveCarry.begin(this, false);
+        markChunksDead();
         leader().decideForgetDecisions(nowMs());
     }
 
@@ -209,6 +219,13 @@ public final class LeaderContext {
                     }
                 }
             });
+        }
+    }
+
+    /** Needs no store, so a topic can leave one that is gone. */
+    private void markChunksDead() {
+        if (leader().tier().decideMarkDead(nowMs()) instanceof Decision.Await<Boolean> step && step.answer()) {
+            step.entry().whenSettled(outcome -> whileLeading.accept(LeaderContext::markChunksDead));
         }
     }
 

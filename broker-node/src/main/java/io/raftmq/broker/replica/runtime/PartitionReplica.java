@@ -3,6 +3,8 @@ package io.raftmq.broker.replica.runtime;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.tier.Chunk;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.Corruption;
@@ -268,6 +270,12 @@ final class PartitionReplica {
             leading.applyRetention(retention, subscribes, subscribers);
         }
         cutLog(group);
+        services.counters().tier().damaged.forget(key -> key.startsWith(TierStore.prefix(id)) && !isLive(key));
+    }
+
+    private boolean isLive(String objectKey) {
+        Chunk chunk = machine.archive().chunkOf(TierStore.firstIndexOf(objectKey));
+        return chunk != null && objectKey.equals(TierStore.key(id, chunk));
     }
 
     Trimmable trimmable(Audience audience) {
@@ -291,6 +299,7 @@ final class PartitionReplica {
     void end() {
         if (!ended) {
             services.loops().placement().remove(id);
+            services.counters().tier().damaged.forget(key -> key.startsWith(TierStore.prefix(id)));
         }
         ended = true;
         stopLeading();

@@ -14,6 +14,7 @@ import io.raftmq.client.wire.proto.ElectionCause;
 import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.LeaderHeard;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.CommittedEntry;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupListener;
@@ -100,6 +101,11 @@ public final class PartitionRuntime implements GroupListener {
     /** The group; null until it was attached. */
     public @Nullable RaftGroup group() {
         return group;
+    }
+
+    /** Whether it uploads, or still has an archive. */
+    public boolean isTiered(MetadataImage image) {
+        return image.topic(id.topicUid()).filter(status.tierSizes()::isTiered).isPresent();
     }
 
     /** What is known of the replica on all threads. */

@@ -3,6 +3,7 @@ package io.raftmq.broker.replica.tier;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.client.objectstore.ChunkFormat;
+import io.raftmq.client.objectstore.ObjectRefusedException;
 import io.raftmq.client.objectstore.ObjectStore;
 import java.io.IOException;
 import java.util.List;
@@ -11,25 +12,30 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that all live chunks of a partition are in the store, and the SHA-256 of a sample. Blocks; used by one thread, once. */
 final class ObjectCheck {
     static final int SAMPLE_OBJECTS = 32;
     private static final long SAMPLE_BYTES = 32 << 20;
 
+    interface Damage {
+        /** @param content what is left of the object; null if the store refuses it, so that it may be intact */
+        void found(Chunk chunk, String problem, byte @Nullable [] content)
+                throws IOException, ArchiveLeader.Unavailable, InterruptedException;
+    }
+
     private final ArchiveLeader leader;
     private final ObjectStore store;
     private final LongConsumer pace;
-    private final BiConsumer<String, String> damaged;
+    private final Damage damage;
 
-    /** @param damaged takes an object's key and what is wrong with it */
-    ObjectCheck(ArchiveLeader leader, ObjectStore store, LongConsumer pace, BiConsumer<String, String> damaged) {
+    ObjectCheck(ArchiveLeader leader, ObjectStore store, LongConsumer pace, Damage damage) {
         this.leader = leader;
         this.store = store;
         this.pace = pace;
-        this.damaged = damaged;
+        this.damage = damage;
     }
 
     /** @param suspects keys that are read besides the sample */
@@ -71,18 +77,26 @@ final class ObjectCheck {
 
     private void verify(Chunk chunk) throws IOException, ArchiveLeader.Unavailable, InterruptedException {
         String key = TierStore.key(leader.id(), chunk);
-        byte[] content = store.get(key, (int) chunk.size() + 1);
-        pace.accept(content == null ? 0 : content.length);
-        if (content != null && ChunkFormat.matches(content, chunk.sha256Bytes())) {
+        byte[] content;
+        try {
+            content = store.get(key, (int) chunk.size() + 1);
+        } catch (ObjectRefusedException e) {
+            report(chunk, "is unreadable, because the store refuses it: " + e.getMessage(), null);
             return;
         }
+        pace.accept(content == null ? 0 : content.length);
+        if (content == null) {
+            report(chunk, "is missing", new byte[0]);
+        } else if (!ChunkFormat.matches(content, chunk.sha256Bytes())) {
+            report(chunk, content.length < chunk.size() ? "is truncated" : "has a wrong SHA-256", content);
+        }
+    }
+
+    private void report(Chunk chunk, String problem, byte @Nullable [] content)
+            throws IOException, ArchiveLeader.Unavailable, InterruptedException {
         leader.readBarrier(); // it may have expired meanwhile
         if (leader.read((archive, nowMs) -> chunk.equals(archive.chunkOf(chunk.firstIndex())))) {
-            damaged.accept(
-                    key,
-                    content == null
-                            ? "is missing"
-                            : content.length < chunk.size() ? "is truncated" : "has a wrong SHA-256");
+            damage.found(chunk, problem, content);
         }
     }
 }

@@ -84,7 +84,7 @@ final class PreviewDeletionHandler implements ApiHandler<TrimPartitionRequest> {
                 .setEndOffset(machine.endOffset())
                 .setTimers(machine.waiting().pendingTimers())
                 .setTransactions(machine.waiting().openTransactions())
-                .addAllGroups(losses(request, offset, machine, topic, image))
+                .addAllGroups(losses(request, offset, leader, topic, image))
                 .build();
     }
 
@@ -95,11 +95,15 @@ final class PreviewDeletionHandler implements ApiHandler<TrimPartitionRequest> {
     }
 
     private static List<GroupUsage> losses(
-            TrimPartitionRequest request, long offset, PartitionMachine machine, Topic topic, MetadataImage image) {
+            TrimPartitionRequest request, long offset, LeaderContext leader, Topic topic, MetadataImage image) {
+        PartitionMachine machine = leader.machine();
         long deleted = Math.max(0, offset - machine.logStartOffset());
         Map<String, Long> unread = machine.groups()
                 .unfinishedBelow(
                         offset, !request.hasRetentionMs(), machine.messages().hasPriorities());
+        if (request.hasRetentionMs()) {
+            leader.leader().parkedLostBelow(offset).forEach((group, parked) -> unread.merge(group, parked, Long::sum));
+        }
         Audience.firstVersions(image.groups().values(), topic.name())
                 .keySet()
                 .forEach(group -> unread.putIfAbsent(group, deleted));

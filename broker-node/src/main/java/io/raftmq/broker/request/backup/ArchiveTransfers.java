@@ -7,6 +7,7 @@ import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.NodeServices;
 import io.raftmq.client.objectstore.ChunkFormat;
+import io.raftmq.client.objectstore.ObjectRefusedException;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.BackupChunk;
 import io.raftmq.client.wire.proto.BackupPartitionRequest;
@@ -58,13 +59,22 @@ final class ArchiveTransfers {
         Key key = new Key(id, chunk, request.getSession(), false);
         byte[] object = objects.get(key);
         if (object == null) {
-            byte[] stored = get(id, chunk);
+            if (!tier.isConfigured() && request.getSkipsDamage()) {
+                return unreadable(request, "tier.store is not set on node " + nodeId);
+            }
+            byte[] stored;
+            try {
+                stored = get(id, chunk);
+            } catch (ObjectRefusedException e) {
+                return unreadable(
+                        request, "the store refuses the object " + TierStore.key(id, chunk) + ": " + e.getMessage());
+            }
             if (stored == null && !isLive(id, chunk)) {
                 return BackupPartitionResponse.newBuilder().setLost(true).build();
             }
             if (stored == null || !matches(chunk, stored)) {
-                throw new InvalidRequestException(
-                        ErrorCode.DAMAGED_DATA,
+                return unreadable(
+                        request,
                         "the object " + TierStore.key(id, chunk) + " in " + tier
                                 + (stored == null ? " is missing" : " is damaged"));
             }
@@ -78,6 +88,13 @@ final class ArchiveTransfers {
         return BackupPartitionResponse.newBuilder()
                 .setData(ByteString.copyFrom(object, from, length))
                 .build();
+    }
+
+    private static BackupPartitionResponse unreadable(BackupPartitionRequest request, String reason) {
+        if (!request.getSkipsDamage()) {
+            throw new InvalidRequestException(ErrorCode.DAMAGED_DATA, reason);
+        }
+        return BackupPartitionResponse.newBuilder().setUnreadable(reason).build();
     }
 
     RestoreReplicaResponse checkStore(boolean verify) {

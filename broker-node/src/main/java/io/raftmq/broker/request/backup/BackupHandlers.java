@@ -4,7 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.partition.StateSurvey;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.model.tier.EntryRange;
 import io.raftmq.broker.partition.query.GroupStandings;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.broker.replica.host.PartitionHost;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
@@ -15,6 +17,7 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.BackupItem;
 import io.raftmq.client.wire.proto.BackupPartitionRequest;
+import io.raftmq.client.wire.proto.BackupPartitionResponse;
 import io.raftmq.client.wire.proto.BackupStep;
 import io.raftmq.client.wire.proto.ClassicOffsets;
 import io.raftmq.client.wire.proto.RestoreReplicaRequest;
@@ -34,12 +37,14 @@ public final class BackupHandlers implements AutoCloseable {
     private final BackupThread archiveThread;
     private final ArchiveTransfers archive;
     private final PartitionLookup lookup;
+    private final TierStore tier;
     private final ExportSessions exports;
     private final ImportSessions imports;
     private final Replacements replacements;
 
     public BackupHandlers(NodeServices node, RaftStore store, PeerAddress self, DiskWatch disk, PartitionHost host) {
         this.lookup = PartitionLookup.of(node);
+        this.tier = node.tier();
         this.exports = new ExportSessions(store, node.meta()::image, disk::isShort, node.monotonicNanos());
         this.imports = new ImportSessions(store, self, node.meta()::image, disk, node.monotonicNanos());
         this.replacements = new Replacements(store, host, node, imports);
@@ -65,7 +70,8 @@ public final class BackupHandlers implements AutoCloseable {
         switch (request.getStep()) {
             case BACKUP_STORE -> archiveThread.run(call, () -> archive.checkStore(request.getVerifyStore()));
             case BACKUP_ARCHIVE -> archiveThread.run(call, () -> archive.write(request));
-            case BACKUP_CHUNKS, UNRECOGNIZED -> call.fail(ErrorCode.INVALID_ARGUMENT, "unknown restore step");
+            case BACKUP_CHUNKS, BACKUP_CONTENTS, UNRECOGNIZED ->
+                call.fail(ErrorCode.INVALID_ARGUMENT, "unknown restore step");
             default -> thread.run(call, () -> imports.serve(request));
         }
     }
@@ -95,6 +101,15 @@ public final class BackupHandlers implements AutoCloseable {
         partition.status().holdArchive(Sessions.TIMEOUT);
         if (request.getStep() == BackupStep.BACKUP_ARCHIVE) {
             archiveThread.run(call, () -> archive.read(request));
+        } else if (request.getStep() == BackupStep.BACKUP_CONTENTS) {
+            EntryRange entries = new EntryRange(
+                    request.getChunk().getFirstIndex(), request.getChunk().getLastIndex());
+            partition.submit(
+                    call,
+                    leader -> call.answer(BackupPartitionResponse.newBuilder()
+                            .setContents(
+                                    leader.machine().archive().contents(entries).describe(tier.nameOf(partition.id())))
+                            .build()));
         } else if (request.getStep() == BackupStep.BACKUP_BEGIN) {
             // The snapshot then holds everything that was acknowledged before the request.
             partition.submitAfterReadBarrier(call, leader -> {

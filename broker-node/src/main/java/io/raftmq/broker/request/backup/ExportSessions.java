@@ -58,7 +58,7 @@ final class ExportSessions {
                 sessions.end(key);
                 yield BackupPartitionResponse.getDefaultInstance();
             }
-            case BACKUP_ARCHIVE, BACKUP_STORE, UNRECOGNIZED ->
+            case BACKUP_ARCHIVE, BACKUP_STORE, BACKUP_CONTENTS, UNRECOGNIZED ->
                 throw new IllegalArgumentException("unknown backup step");
         };
     }
@@ -78,8 +78,8 @@ final class ExportSessions {
         Session session = open(key);
         hold(session, session.firstIndex());
         ReplicaPoint point = session.export().snapshot();
-        boolean archived =
-                !Archive.of(Objects.requireNonNull(session.export().state())).isEmpty();
+        Archive archive = Archive.of(Objects.requireNonNull(session.export().state()));
+        boolean archived = !archive.isEmpty();
         if (!request.getCopiesArchive() && (archived || isTiered(key.group()))) {
             sessions.end(key);
             throw new IllegalArgumentException(
@@ -95,6 +95,8 @@ final class ExportSessions {
                         .setAppliedTerm(point.appliedTerm()))
                 .setTerm(session.export().appliedTerm(request.getIndex()))
                 .setArchived(archived)
+                .setNeededFrom(archive.trimmableRaftIndex())
+                .setLocalFrom(archive.localFrom())
                 .build();
     }
 

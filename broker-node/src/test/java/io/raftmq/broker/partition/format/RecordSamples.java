@@ -24,6 +24,7 @@ import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
+import io.raftmq.broker.partition.model.tier.EntryRange;
 import io.raftmq.broker.partition.model.transaction.CheckSchedule;
 import io.raftmq.broker.partition.model.transaction.DecidedBy;
 import io.raftmq.client.wire.BatchTraits;
@@ -81,6 +82,9 @@ public final class RecordSamples {
                     60_000),
             new TierRecord.KeepLocalFrom(new ArchiveTotals.Boundary(200, 400, 50_000)),
             new TierRecord.DropChunks(300, 6),
+            new TierRecord.ReplaceChunk(
+                    new Chunk(7, 300, 2, 60_000, "ef".repeat(32), new Chunk.Origin("cd".repeat(16), 9)),
+                    List.of(new EntryRange(8, 8), new EntryRange(200, 299))),
             new PartitionRecord.CutBatch(
                     new QueueEntry(
                             1_000, 2, 5_000, 26, 300, 3, 1_700_000_000_000L, 1_699_999_999_000L, 1L << 45, 5_000, true),

@@ -31,8 +31,8 @@ class TierRoomTest {
 
     @Test
     void otherTopicsLoseNoUnconsumedMessagesForTheTierAndConsumedOnesOnlyLater() {
-        DiskWatch.Reading first = room.forOthers(disk(-50, 0), 40, 0);
-        DiskWatch.Reading later = room.forOthers(disk(-50, 0), 40, TierRoom.SETTLE_NANOS + 1);
+        DiskWatch.Reading first = room.forOthers(disk(-50, 0), 40, 0, 0);
+        DiskWatch.Reading later = room.forOthers(disk(-50, 0), 40, 0, TierRoom.SETTLE_NANOS + 1);
 
         assertThat(List.of(first.toFree(), first.toForce())).containsExactly(10L, 10L);
         assertThat(List.of(later.toFree(), later.toForce())).containsExactly(50L, 10L);
@@ -40,10 +40,10 @@ class TierRoomTest {
 
     @Test
     void trimmedBytesCountUntilTheirSpaceHasHadTimeToReturn() {
-        room.forOthers(disk(-50, 0), 80, 0);
+        room.forOthers(disk(-50, 0), 80, 0, 0);
 
-        assertThat(room.forOthers(disk(-50, 0), 0, 1).toForce()).isZero();
-        assertThat(room.forOthers(disk(-50, 0), 0, TierRoom.SETTLE_NANOS + 1).toForce())
+        assertThat(room.forOthers(disk(-50, 0), 0, 0, 1).toForce()).isZero();
+        assertThat(room.forOthers(disk(-50, 0), 0, 0, TierRoom.SETTLE_NANOS + 1).toForce())
                 .isEqualTo(50);
     }
 
@@ -75,5 +75,17 @@ class TierRoomTest {
         assertThat(DiskPressure.withState(
                         Map.of(tiered, 1_000L, plain, 1_000_000L), Map.of(tiered, 6_999_000L), 1_001_000, 1_000_000))
                 .isEqualTo(Map.of(tiered, 876_000L, plain, 1_125_000L));
+    }
+
+    @Test
+    void theIndexDisplacesOnlyConsumedMessagesAndThenStopsItsOwnTopic() {
+        DiskWatch.Reading others = room.forOthers(disk(-25, 0), 0, TierRoom.indexPeak(20, CAPACITY), 0);
+        assertThat(List.of(others.toFree(), others.toForce())).containsExactly(25L, 0L);
+
+        assertThat(TierRoom.isIndexFull(disk(-25, 0), 500, CAPACITY)).isFalse();
+        assertThat(TierRoom.isIndexFull(disk(-31, 0), 500, CAPACITY)).isTrue();
+        assertThat(TierRoom.isIndexFull(disk(-50, 0), 20, CAPACITY))
+                .as("a small index")
+                .isFalse();
     }
 }

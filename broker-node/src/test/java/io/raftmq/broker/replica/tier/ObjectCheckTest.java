@@ -19,7 +19,12 @@ class ObjectCheckTest {
 
     private Map<String, String> check(Set<String> suspects) throws Exception {
         Map<String, String> found = new HashMap<>();
-        new ObjectCheck(fake, fake, bytes -> bytesRead += bytes, found::put).run(suspects, new Random(1));
+        new ObjectCheck(
+                        fake,
+                        fake,
+                        bytes -> bytesRead += bytes,
+                        (chunk, problem, content) -> found.put(FakeArchive.key(chunk), problem))
+                .run(suspects, new Random(1));
         return found;
     }
 
@@ -55,7 +60,8 @@ class ObjectCheckTest {
         };
 
         assertThat(check(Set.of())).isEmpty();
-        new ObjectCheck(fake, fake, expire, (key, problem) -> found.add(key)).run(Set.of(), new Random(1));
+        new ObjectCheck(fake, fake, expire, (chunk, problem, content) -> found.add(problem))
+                .run(Set.of(), new Random(1));
 
         assertThat(found).isEmpty();
     }

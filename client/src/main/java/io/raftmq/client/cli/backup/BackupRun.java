@@ -6,6 +6,7 @@ import io.raftmq.client.objectstore.DirectoryStore;
 import io.raftmq.client.objectstore.FileSystemSize;
 import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.wire.proto.AlterUserRequest;
+import io.raftmq.client.wire.proto.BackupGap;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupMetadataResponse;
 import io.raftmq.client.wire.proto.BackupPartition;
@@ -54,6 +55,7 @@ public final class BackupRun {
                 warn.accept(store
                         + " is also a tier.store: losing it would lose both the archived messages and their backup");
             }
+            String id = ManifestFormat.newId(started, new Backups(store).ids());
             Map<PartitionId, BackupPartition> newest = earlier(clusterId);
             Map<PartitionId, BackupPartition> earlier = full ? Map.of() : newest;
             try (Unfinished unfinished = new Unfinished(store, clusterId, full, warn)) {
@@ -64,13 +66,13 @@ public final class BackupRun {
                 ClusterCopy copy = new ClusterCopy(cluster, copier, transfer, bases);
 
                 copy.run();
-                for (PartitionId gap : copy.gaps.keySet()) {
-                    BackupPartition older = earlier.get(gap);
+                for (BackupGap gap : copy.gaps.values()) {
+                    BackupPartition older = gap.getPartial() ? null : earlier.get(PartitionId.of(gap));
                     if (older != null && copier.isStored(older)) {
                         copy.partitions.add(older);
                     }
                 }
-                BackupManifest manifest = manifest(started, copy, skipUsers);
+                BackupManifest manifest = manifest(id, started, copy, skipUsers);
                 byte[] content = ManifestFormat.encode(manifest);
                 lock.check();
                 store.put(ManifestFormat.PREFIX + manifest.getId(), content);
@@ -80,7 +82,8 @@ public final class BackupRun {
         }
     }
 
-    private BackupManifest manifest(Instant started, ClusterCopy copy, boolean skipUsers) throws IOException {
+    private BackupManifest manifest(String id, Instant started, ClusterCopy copy, boolean skipUsers)
+            throws IOException {
         // Read last, so that it has every producer id, group version and owner epoch that a partition has.
         BackupMetadataResponse after = cluster.metadata();
         List<BackupTopic> topics = new ArrayList<>();
@@ -89,7 +92,7 @@ public final class BackupRun {
         }
         Set<Long> uids = topics.stream().map(BackupTopic::getUid).collect(Collectors.toSet());
         return BackupManifest.newBuilder()
-                .setId(ManifestFormat.newId(started))
+                .setId(id)
                 .setStartedMs(started.toEpochMilli())
                 .setFinishedMs(System.currentTimeMillis())
                 .setCluster(after.getCluster())

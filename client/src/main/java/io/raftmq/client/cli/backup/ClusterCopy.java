@@ -84,12 +84,14 @@ final class ClusterCopy {
         Optional<ClassicOffsets> rewind = GroupTopics.includes(topic)
                 ? offsets.getOrDefault(id, Optional.of(ClassicOffsets.getDefaultInstance()))
                 : Optional.empty();
-        copier.copy(topic, id.number(), bases.get(id))
-                .map(BackupPartition::toBuilder)
-                .ifPresent(copy -> {
-                    rewind.ifPresent(copy::setRewind);
-                    partitions.add(copy.build());
-                });
+        copier.copy(topic, id.number(), bases.get(id)).ifPresent(saved -> {
+            BackupPartition.Builder copy = saved.partition().toBuilder();
+            rewind.ifPresent(copy::setRewind);
+            partitions.add(copy.build());
+            if (!saved.lacking().isEmpty()) {
+                gaps.put(id, gap(id, saved.lacking()).setPartial(true).build());
+            }
+        });
     }
 
     private void phase(String name, boolean ofGroups, Step step) throws IOException {
@@ -123,12 +125,13 @@ final class ClusterCopy {
     }
 
     private void addGap(PartitionId id, String reason) {
-        gaps.put(
-                id,
-                BackupGap.newBuilder()
-                        .setTopicUid(id.topicUid())
-                        .setPartition(id.number())
-                        .setReason(reason)
-                        .build());
+        gaps.put(id, gap(id, reason).build());
+    }
+
+    private static BackupGap.Builder gap(PartitionId id, String reason) {
+        return BackupGap.newBuilder()
+                .setTopicUid(id.topicUid())
+                .setPartition(id.number())
+                .setReason(reason);
     }
 }

@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * A partition that an incomplete backup could not save.
  *
  * @param olderCopy when the copy that stands in for it was taken; null if there is none
+ * @param partial whether it was saved without some archived messages
  */
 public record Gap(
         String topic,
         int partition,
         String reason,
-        @Nullable Instant olderCopy) {
+        @Nullable Instant olderCopy,
+        boolean partial) {
     private static final int MAX_NAMED = 10;
 
     public static List<Gap> in(BackupManifest manifest) {
@@ -32,7 +34,8 @@ public record Gap(
                             names.getOrDefault(gap.getTopicUid(), ""),
                             gap.getPartition(),
                             gap.getReason(),
-                            copy == null ? null : Instant.ofEpochMilli(copy.getTimeMs()));
+                            copy == null || gap.getPartial() ? null : Instant.ofEpochMilli(copy.getTimeMs()),
+                            gap.getPartial());
                 })
                 .toList();
     }
@@ -48,6 +51,7 @@ public record Gap(
     @Override
     public String toString() {
         return "partition " + partition + " of topic " + topic
-                + (olderCopy == null ? " is missing" : " is as of " + olderCopy) + " (" + reason + ")";
+                + (partial ? " lacks archived messages" : olderCopy == null ? " is missing" : " is as of " + olderCopy)
+                + " (" + reason + ")";
     }
 }

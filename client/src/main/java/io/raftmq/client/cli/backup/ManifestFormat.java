@@ -15,8 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.ResolverStyle;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
@@ -37,10 +39,20 @@ final class ManifestFormat {
 
     private ManifestFormat() {}
 
-    /** Ids sort by time. */
-    static String newId(Instant now) {
-        return TIME.format(now) + "-"
+    /** Ids sort by time. Prunes and restores rely on their order, so a new one follows the earlier ones even if a clock is or was wrong. */
+    static String newId(Instant now, List<String> earlier) {
+        Instant time = now;
+        for (String id : earlier) {
+            if (id.compareTo(TIME.format(time)) > 0) {
+                time = timeOf(id).plusMillis(1);
+            }
+        }
+        return TIME.format(time) + "-"
                 + HexFormat.of().toHexDigits((short) ThreadLocalRandom.current().nextInt());
+    }
+
+    private static Instant timeOf(String id) {
+        return TIME.withResolverStyle(ResolverStyle.LENIENT).parse(id.substring(0, id.lastIndexOf('-')), Instant::from);
     }
 
     static byte[] encode(BackupManifest manifest) throws IOException {

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,9 @@ final class PartitionBackup {
 
     /** A restore skips so many Raft terms, in every release. */
     private static final long FIRST_RESTORED_TERM = 100_000;
+
+    /** @param lacking the archived messages that could not be copied, and why; empty if there are none */
+    record Saved(BackupPartition partition, String lacking) {}
 
     private final BackupCalls cluster;
     private final ObjectStore store;
@@ -76,8 +80,7 @@ final class PartitionBackup {
      * @throws RaftMqException if the partition cannot be read
      * @throws IOException if the store fails
      */
-    Optional<BackupPartition> copy(BackupTopic topic, int partition, @Nullable BackupPartition earlier)
-            throws IOException {
+    Optional<Saved> copy(BackupTopic topic, int partition, @Nullable BackupPartition earlier) throws IOException {
         Copy copy = new Copy(topic, partition);
         if (earlier != null) {
             copy.takeOver(earlier);
@@ -88,7 +91,7 @@ final class PartitionBackup {
                 if (copy.result.getPoint().getAppliedIndex() == 0) {
                     return Optional.empty();
                 } else if (copy.listArchive() && copy.state() && copy.log() && copy.archive()) {
-                    return Optional.of(copy.result.build());
+                    return Optional.of(new Saved(copy.result.build(), copy.lacking));
                 }
             }
         } finally {
@@ -150,7 +153,8 @@ final class PartitionBackup {
         private final long session = ThreadLocalRandom.current().nextLong();
         private final Set<BackupChunk> stored = new HashSet<>();
         private final List<BackupChunk> archived = new ArrayList<>();
-        private boolean hasArchive;
+        private BackupPartitionResponse begun = BackupPartitionResponse.getDefaultInstance();
+        String lacking = "";
 
         Copy(BackupTopic topic, int partition) {
             this.topic = topic;
@@ -176,9 +180,8 @@ final class PartitionBackup {
         void begin() throws IOException {
             List<BackupChunk> known = List.copyOf(result.getLogList());
             BackupChunk last = known.isEmpty() ? BackupChunk.getDefaultInstance() : known.get(known.size() - 1);
-            BackupPartitionResponse begun =
-                    call(request(BackupStep.BACKUP_BEGIN).setIndex(last.getLastIndex()));
-            hasArchive = begun.getArchived();
+            begun = call(request(BackupStep.BACKUP_BEGIN).setIndex(last.getLastIndex()));
+
             BackupPoint.Builder point = begun.getPoint().toBuilder();
             boolean agrees = !known.isEmpty()
                     && begun.getTerm() == last.getLastTerm()
@@ -196,7 +199,7 @@ final class PartitionBackup {
         /** The chunks that are stored already join the result at once, so that an unfinished backup remembers them. */
         boolean listArchive() throws IOException {
             archived.clear();
-            for (boolean more = hasArchive; more; ) {
+            for (boolean more = begun.getArchived(); more; ) {
                 long from = archived.isEmpty()
                         ? 0
                         : archived.get(archived.size() - 1).getLastIndex() + 1;
@@ -213,27 +216,80 @@ final class PartitionBackup {
 
         /** Comes last and needs no snapshot, so a long history delays no local trim and survives leader changes. */
         boolean archive() throws IOException {
-            List<BackupChunk> lacking =
+            List<BackupChunk> wanted =
                     archived.stream().filter(chunk -> !stored.contains(chunk)).toList();
-            if (!lacking.isEmpty()) {
+            if (!wanted.isEmpty()) {
                 cluster.endQuietly(topic, request(BackupStep.BACKUP_END).build());
             }
-            for (BackupChunk chunk : lacking) {
-                if (!copyArchived(chunk)) {
-                    return false;
+            ArchiveGaps gaps = new ArchiveGaps(begun);
+            Map<BackupChunk, String> unreadable = new LinkedHashMap<>();
+            String outage = "";
+            for (BackupChunk chunk : wanted) {
+                try {
+                    if (!outage.isEmpty()) {
+                        unreadable.put(chunk, outage); // each would wait for the timeout
+                    } else if (!copyArchived(chunk, unreadable)) {
+                        return false;
+                    }
+                } catch (RaftMqException e) {
+                    if (e.code() != FailureCode.DAMAGED_DATA && !e.retryable()) {
+                        throw e;
+                    }
+                    String reason = String.valueOf(e.getMessage());
+                    unreadable.put(chunk, reason);
+                    outage = e.code() == FailureCode.DAMAGED_DATA ? "" : reason;
                 }
             }
-            result.clearArchive().addAllArchive(archived);
+            reuseEarlierCopies(unreadable.keySet());
+            unreadable.forEach(gaps::add);
+            lacking = gaps.describe(this::contents);
+            result.clearArchive()
+                    .addAllArchive(archived.stream().filter(stored::contains).toList());
             return true;
         }
 
-        private boolean copyArchived(BackupChunk chunk) throws IOException {
+        /** Removes the chunks that an earlier backup has intact. A prune would otherwise delete their last copies. */
+        private void reuseEarlierCopies(Set<BackupChunk> unreadable) throws IOException {
+            Map<String, Long> present = unreadable.isEmpty() ? Map.of() : store.list(format.prefix());
+            for (BackupChunk chunk : unreadable) {
+                lock.renew();
+                byte[] copy = present.containsKey(format.key(chunk))
+                        ? store.get(format.key(chunk), chunk.getSize() + 1)
+                        : null;
+                if (copy != null && Backups.matches(chunk, copy)) {
+                    stored.add(chunk);
+                }
+            }
+            unreadable.removeIf(stored::contains);
+        }
+
+        private String contents(BackupChunk entries) {
+            try {
+                return cluster.read(
+                                topic,
+                                request(BackupStep.BACKUP_CONTENTS)
+                                        .setChunk(entries)
+                                        .build())
+                        .getContents();
+            } catch (RaftMqException e) { // The leader is of 0.3.0, or gone.
+                return "log entries " + entries.getFirstIndex() + " to " + entries.getLastIndex()
+                        + " (offsets unknown: " + e.code() + ")";
+            }
+        }
+
+        /** False if the chunk has expired. */
+        private boolean copyArchived(BackupChunk chunk, Map<BackupChunk, String> unreadable) throws IOException {
             ByteBuffer object = ByteBuffer.allocate(chunk.getSize());
             while (object.hasRemaining()) {
-                BackupPartitionResponse piece =
-                        call(request(BackupStep.BACKUP_ARCHIVE).setChunk(chunk).setOffset(object.position()));
+                BackupPartitionResponse piece = call(request(BackupStep.BACKUP_ARCHIVE)
+                        .setChunk(chunk)
+                        .setSkipsDamage(true)
+                        .setOffset(object.position()));
                 if (piece.getLost()) {
                     return false;
+                } else if (!piece.getUnreadable().isEmpty()) {
+                    unreadable.put(chunk, piece.getUnreadable());
+                    return true;
                 }
                 piece.getData().copyTo(object);
             }

@@ -3,6 +3,7 @@ package io.raftmq.client.cli.backup;
 import io.raftmq.client.objectstore.BadBackupException;
 import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.ObjectStore;
+import io.raftmq.client.wire.proto.BackupGap;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.BackupPartition;
 import java.io.IOException;
@@ -35,8 +36,10 @@ public final class Prune {
         List<String> ids = backups.ids();
         int first = Math.max(0, ids.size() - keep);
         List<String> kept = new ArrayList<>();
-        // Beyond that number stay the newest complete backup, and any with the last copy of a partition.
+        // Beyond that number stay the newest complete backup, and any with the last copy, or last whole copy, of a
+        // partition.
         Set<PartitionId> lacking = new HashSet<>();
+        Set<PartitionId> lackingWhole = new HashSet<>();
         boolean complete = false;
         for (int i = ids.size() - 1; i >= 0 && (i >= first || !complete); i--) {
             BackupManifest manifest = backups.manifest(ids.get(i));
@@ -47,9 +50,15 @@ public final class Prune {
                                     + " finish that restore or delete its topic, and take a backup before pruning");
                 }
                 manifest.getGapsList().forEach(gap -> lacking.add(PartitionId.of(gap)));
+                lackingWhole.addAll(lacking);
             }
-            boolean hasLastCopy = lacking.removeAll(
+            Set<PartitionId> copies = new HashSet<>(
                     PartitionId.index(manifest.getPartitionsList()).keySet());
+            boolean hasLastCopy = lacking.removeAll(copies);
+            manifest.getGapsList().stream()
+                    .filter(BackupGap::getPartial)
+                    .forEach(gap -> copies.remove(PartitionId.of(gap)));
+            hasLastCopy |= lackingWhole.removeAll(copies);
             complete |= manifest.getGapsCount() == 0;
             if (i >= first || complete || hasLastCopy) {
                 kept.add(0, ids.get(i));

@@ -197,7 +197,11 @@ final class RestorePlanner {
             throw new IOException(
                     Gap.summary(manifest, gaps) + ". Name a complete one with --id, or add --allow-incomplete");
         }
-        notes.add(Gap.summary(manifest, gaps) + ". A missing partition starts empty");
+        notes.add(Gap.summary(manifest, gaps)
+                + (gaps.stream().allMatch(Gap::partial) ? "" : ". A missing partition starts empty")
+                + (gaps.stream().anyMatch(Gap::partial)
+                        ? ". Consumers stop at missing archived messages until raftmq node scrub --accept-loss gives them up"
+                        : ""));
     }
 
     private void checkExpiry() throws IOException {
@@ -231,8 +235,10 @@ final class RestorePlanner {
                     + " expire as their topic opens, and a RocketMQ retry that failed again during the backup can be missed."
                     + " Raise the level before the restore to keep them");
         }
-        Set<Long> withGaps =
-                manifest.getGapsList().stream().map(BackupGap::getTopicUid).collect(Collectors.toSet());
+        Set<Long> withGaps = manifest.getGapsList().stream()
+                .filter(gap -> !gap.getPartial())
+                .map(BackupGap::getTopicUid)
+                .collect(Collectors.toSet());
         if (topics.stream()
                 .map(Target::source)
                 .filter(GroupTopics::includes)

@@ -170,7 +170,13 @@ public final class SearchRun {
             if (FATAL.contains(e.code()) || (e.code() == FailureCode.FORBIDDEN && criteria.topic() != null)) {
                 throw e;
             }
-            skip(lookup, e);
+            if (lookup.place() == null && search.skipDamage(e)) {
+                skipped++;
+                skipCause = e.code();
+                warn("skipped some messages: " + e.getMessage());
+            } else {
+                skip(lookup, e);
+            }
             return null;
         }
     }

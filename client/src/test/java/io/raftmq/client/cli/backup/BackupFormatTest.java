@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -166,6 +167,26 @@ class BackupFormatTest {
         assertThat(prune.run(prune.plan(1)).kept()).containsExactly(ID, LATER, ids.get(2));
         write("20270105-000000-000-0001", "state");
         assertThat(prune.plan(1).kept()).hasSize(1);
+    }
+
+    @Test
+    void aPartialCopyDoesNotDisplaceTheLastWholeOne() throws IOException {
+        BackupManifest.Builder manifest = backups.manifest(ID).toBuilder();
+        manifest.addGapsBuilder().setTopicUid(7).setPartition(2).setReason("offline");
+        store.put("backups/" + ID, ManifestFormat.encode(manifest.build()));
+        manifest.addGapsBuilder().setTopicUid(7).setPartition(1).setPartial(true);
+        store.put(
+                "backups/" + LATER, ManifestFormat.encode(manifest.setId(LATER).build()));
+        assertThat(new Prune(store, Clock.systemUTC()).plan(1).kept()).containsExactly(ID, LATER);
+    }
+
+    @Test
+    void aWrongClockDoesNotMakeAPruneDeleteTheNewestBackup() throws IOException {
+        for (String year : List.of("2099", "2028", "1999")) {
+            String id = ManifestFormat.newId(Instant.parse(year + "-01-01T00:00:00Z"), backups.ids());
+            write(id, year);
+            assertThat(new Prune(store, Clock.systemUTC()).plan(1).kept()).containsExactly(id);
+        }
     }
 
     @Test

@@ -22,8 +22,8 @@ public record ArchiveTotals(Boundary unarchived, Boundary local, Prefix added, P
     public record Prefix(long lastIndex, long chunks, long bytes) {
         static final Prefix NONE = new Prefix(0, 0, 0);
 
-        Prefix plus(Chunk chunk) {
-            return new Prefix(chunk.lastIndex(), chunks + 1, bytes + chunk.size());
+        Prefix plus(ChunkRow row) {
+            return new Prefix(row.chunk().lastIndex(), chunks + 1, bytes + row.countedSize());
         }
     }
 
@@ -35,20 +35,24 @@ public record ArchiveTotals(Boundary unarchived, Boundary local, Prefix added, P
         return added.chunks() - dead.chunks();
     }
 
-    public ArchiveTotals withAdded(Chunk chunk, long endOffset, long queuedBytes) {
+    public ArchiveTotals withAdded(ChunkRow row, long endOffset, long queuedBytes) {
         return new ArchiveTotals(
-                new Boundary(chunk.lastIndex() + 1, endOffset, queuedBytes), local, added.plus(chunk), dead, removed);
+                new Boundary(row.chunk().lastIndex() + 1, endOffset, queuedBytes),
+                local,
+                added.plus(row),
+                dead,
+                removed);
     }
 
     public ArchiveTotals withLocal(Boundary from) {
         return new ArchiveTotals(unarchived, from, added, dead, removed);
     }
 
-    public ArchiveTotals withDead(Chunk chunk) {
-        return new ArchiveTotals(unarchived, local, added, dead.plus(chunk), removed);
+    public ArchiveTotals withDead(ChunkRow row) {
+        return new ArchiveTotals(unarchived, local, added, dead.plus(row), removed);
     }
 
-    public ArchiveTotals withRemoved(Chunk chunk) {
-        return new ArchiveTotals(unarchived, local, added, dead, removed.plus(chunk));
+    public ArchiveTotals withRemoved(ChunkRow row) {
+        return new ArchiveTotals(unarchived, local, added, dead, removed.plus(row));
     }
 }

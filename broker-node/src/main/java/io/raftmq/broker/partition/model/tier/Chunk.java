@@ -48,6 +48,10 @@ public record Chunk(long firstIndex, long lastIndex, long lastTerm, long size, S
         return HexFormat.of().parseHex(sha256);
     }
 
+    public EntryRange entries() {
+        return new EntryRange(firstIndex, lastIndex);
+    }
+
     public boolean contains(long index) {
         return index >= firstIndex && index <= lastIndex;
     }

@@ -230,7 +230,7 @@ public final class DeadLetterPages {
                         message.map(MessageView::tag).orElse(""),
                         message.map(found -> String.join(" ", found.keys())).orElse(""),
                         message.map(found -> Base64.getEncoder().encodeToString(found.body()))
-                                .orElse(""),
+                                .orElse("(in a damaged archived object)"),
                         message.map(found -> Csv.json(found.properties())).orElse(""))));
                 if (++rows > EXPORT_ROWS || csv.length() > EXPORT_CHARS) {
                     throw HttpError.badRequest(
