@@ -53,7 +53,8 @@ final class HttpPort implements AutoCloseable {
                 router,
                 view.stats(),
                 config.nodeId(),
-                () -> view.meta().leader().isPresent());
+                () -> view.meta().leader().isPresent(),
+                services::defaults);
         router.setComplete(true);
     }
 

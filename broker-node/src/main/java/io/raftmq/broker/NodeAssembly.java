@@ -424,6 +424,7 @@ final class NodeAssembly {
         GatewayPeers peers = new GatewayPeers(network.links(), api::image);
         GatewayServices services = new GatewayServices(
                 config,
+                settings,
                 api,
                 access,
                 network.server(),

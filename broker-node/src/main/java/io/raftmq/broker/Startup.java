@@ -124,7 +124,8 @@ final class Startup {
         return MetadataOptions.of(config.nodeId(), founders)
                 .withRebuildAfter(config.limits().rebuildAfter())
                 .withSettings(new ClusterSettings(
-                        topics.autoCreate(), topics.partitions(), ClusterSettings.DEFAULT.defaultReplication()));
+                                topics.autoCreate(), topics.partitions(), ClusterSettings.DEFAULT.defaultReplication())
+                        .keepingDeadLettersFor(topics.retentionMs()));
     }
 
     private static boolean isNamed(BrokerConfig config, Founder founder) {

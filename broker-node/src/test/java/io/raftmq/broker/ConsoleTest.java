@@ -421,6 +421,10 @@ class ConsoleTest {
         assertThat(page("/dead-letters/workers/export"))
                 .startsWith("\uFEFF\"id\"")
                 .contains("\"properties\"\r\n", "}\"\r\n");
+        act("group-retention", "group", "workers", "defaults", "0.2.0");
+        Nodes.await(
+                "the export of 0.2.0",
+                () -> page("/dead-letters/workers/export").startsWith("\"id\""));
         assertThat(page("/dead-letters/workers/export").lines())
                 .hasSize(57)
                 .last()

@@ -159,9 +159,6 @@ class DeletionsTest {
         assertThat(cli(1, "topic trim guarded -p 0 --before 6").err()).contains("ends at 5");
         assertThat(cli(1, "topic trim guarded --before +8h").err()).contains("future");
         assertThat(cli(0, "topic trim guarded --before -1d").out()).contains("deleted 0 messages");
-        assertThat(api.call("boss", "POST /topics/guarded/messages", "{'body': 'x', 'ttl': '6M'}")
-                        .toString())
-                .contains("minutes or months");
 
         admin.createUser(
                 new User("watcher", false, new User.Grants(List.of("*"), List.of("*"), List.of("*")), false, true),

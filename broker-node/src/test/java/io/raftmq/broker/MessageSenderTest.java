@@ -93,6 +93,7 @@ class MessageSenderTest {
         topic = node.api().image().topic(name).orElseThrow();
         sender = new MessageSender(new GatewayServices(
                 node.view().config(),
+                node.settings(),
                 withFaults(node.api()),
                 node.view().access(),
                 node.view().server(),

@@ -240,6 +240,8 @@ final class RecoverCorruptionTest {
                     .contains("raises the feature level to 4", "The recovery is complete");
 
             cluster.restartWith(1, Map.of("feature.level", "0"));
+            assertThat(Orders.command(cluster.node(1), 0, "config get defaults"))
+                    .contains("0.2.0");
             try (Orders orders = Orders.at(cluster.node(1))) {
                 try (SimpleConsumer consumer = orders.consumer("forgotten", "kept");
                         PullConsumer puller = puller(orders)) {

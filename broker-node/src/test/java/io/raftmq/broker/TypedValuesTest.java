@@ -43,7 +43,7 @@ class TypedValuesTest {
         gateway.close();
     }
 
-    /** Returns the status and the body. The JSON is written with single quotes. */
+    /** Returns the status, the body and any Warning header. The JSON is written with single quotes. */
     private static String call(String method, String path, String json) throws Exception {
         byte[] login = ("boss:" + new String(GuardedGateway.PASSWORD)).getBytes(UTF_8);
         HttpResponse<String> response = HTTP.send(
@@ -53,7 +53,8 @@ class TypedValuesTest {
                         .method(method, HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
-        return response.statusCode() + " " + response.body();
+        return response.statusCode() + " " + response.body()
+                + response.headers().firstValue("Warning").orElse("");
     }
 
     private static String warningsOf(String command) {
@@ -77,6 +78,26 @@ class TypedValuesTest {
         assertThat(call("POST", "/api/v1/topics/orders/messages", "{'body':'x','delay':'30M'}"))
                 .as("as in 0.2.0")
                 .startsWith("20");
+    }
+
+    @Test
+    void aCapitalMMeansMinutesWhereNoStoredMessageIsDeleted() throws Exception {
+        assertThat(List.of(
+                        warningsOf("topic create brief --partitions 1 --retention 45M"),
+                        warningsOf("topic alter brief --dedupe-window 10M"),
+                        warningsOf("produce brief --body x --ttl 30M"),
+                        call("POST", "/api/v1/topics", "{'name':'briefer','partitions':1,'retention':'5M'}"),
+                        call("PATCH", "/api/v1/topics/brief", "{'dedupeWindow':'11M'}"),
+                        call("POST", "/api/v1/topics/brief/messages", "{'body':'x','ttl':'30M'}"),
+                        call("POST", "/api/v1/topics/brief/messages/batch", "{'messages':[{'body':'x','ttl':'30M'}]}"),
+                        call("POST", "/actions/topic-alter", "{'topic':'brief','dedupe-window':'12 M'}")))
+                .allMatch(said -> said.contains("is read as minutes"));
+        TopicSettings settings =
+                gateway.admin().describeTopic("brief").orElseThrow().settings();
+        assertThat(settings.retention()).hasMinutes(45);
+        assertThat(settings.dedupeWindow()).hasMinutes(12);
+        assertThat(warningsOf("topic alter brief --dedupe-window 10m --max-message-bytes 2M"))
+                .isEmpty();
     }
 
     @Test

@@ -2,17 +2,21 @@ package io.raftmq.broker.config;
 
 import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.text.ValueException;
+import io.raftmq.meta.model.Release;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The settings that can be overridden while a node runs, and their valid values. Never add a path, a key or an access setting. */
 public final class LiveKeys {
     static final List<String> LEVELS = List.of("off", "error", "warn", "info", "debug", "trace");
     static final List<String> DISK_POLICIES = List.of("delete", "refuse");
+    static final List<String> RELEASES =
+            Stream.concat(Stream.of("auto"), Release.versions().stream()).toList();
 
     /** Followed by the name of a logger. */
     static final String LOGGER = "log.level.";
@@ -38,6 +42,7 @@ public final class LiveKeys {
     static boolean isLive(String key) {
         return isLogLevel(key)
                 || key.equals(Setting.DISK_FULL_POLICY.key())
+                || key.equals(Setting.DEFAULTS_RELEASE.key())
                 || Setting.of(key).filter(NUMBERS::containsKey).isPresent();
     }
 
@@ -74,6 +79,8 @@ public final class LiveKeys {
             return oneOf(key, text, LEVELS);
         } else if (key.equals(Setting.DISK_FULL_POLICY.key())) {
             return oneOf(key, text, DISK_POLICIES);
+        } else if (key.equals(Setting.DEFAULTS_RELEASE.key())) {
+            return oneOf(key, text, RELEASES);
         }
         Setting setting = Setting.of(key).orElseThrow();
         long number;

@@ -1,6 +1,7 @@
 package io.raftmq.broker.config;
 
 import io.raftmq.client.wire.proto.ConfigOverride;
+import io.raftmq.meta.model.MetadataImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,10 @@ public final class LiveSettings {
 
     public SettingsInForce current() {
         return current;
+    }
+
+    public ReleaseDefaults defaults(MetadataImage image) {
+        return new ReleaseDefaults(config, current, image);
     }
 
     /** What would be in force with these overrides. */

@@ -81,6 +81,7 @@ public record LoadedConfig(
         int logFilesKept = values.integer(Setting.LOG_FILE_KEEP);
         TrustedProxies.read(values);
         values.exactlyOneOf(Setting.DISK_FULL_POLICY, LiveKeys.DISK_POLICIES);
+        values.exactlyOneOf(Setting.DEFAULTS_RELEASE, LiveKeys.RELEASES);
         if (values.origin(Setting.LOG_LEVEL.key())
                 != ConfigOrigin.ORIGIN_ENVIRONMENT) { // the variable has always taken any text
             values.oneOf(Setting.LOG_LEVEL, LiveKeys.LEVELS);
@@ -108,7 +109,6 @@ public record LoadedConfig(
         return Stream.of(Setting.values())
                 .filter(setting ->
                         setting.kind() == ValueKind.DURATION && Durations.looksLikeMonths(values.text(setting)))
-                .map(setting -> setting.key() + ": '" + values.text(setting)
-                        + "' is read as minutes; write m to confirm that, or months in days");
+                .map(setting -> setting.key() + ": " + Durations.readAsMinutes(values.text(setting)));
     }
 }

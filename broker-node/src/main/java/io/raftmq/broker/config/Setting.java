@@ -1,5 +1,6 @@
 package io.raftmq.broker.config;
 
+import io.raftmq.meta.model.ClusterOrigin;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -323,7 +324,7 @@ public enum Setting {
             "6s",
             100,
             72_000_000,
-            "Time until the first such check. Unless it is set, a changed rocketmq.transaction-check-interval applies instead."),
+            "Time until the first such check. Unless it is set, a changed rocketmq.transaction-check-interval applies instead, and a rollback in answer to a check within the first 30 s is not final. The default of 0.2.0 is 30s."),
     ROCKETMQ_DELAY_LEVELS(
             "rocketmq.delay-levels",
             ValueKind.TEXT,
@@ -352,7 +353,7 @@ public enum Setting {
             "rocketmq.group-start",
             ValueKind.TEXT,
             "rocketmq",
-            "Where a new group of gRPC consumers starts. rocketmq: at the first message of a partition that has deleted none and holds under 1 GiB, and otherwise like latest. latest: at the time of its subscription; a classic consumer's start time then applies in every partition too."),
+            "Where a new group of gRPC consumers starts. rocketmq: at the first message of a partition that has deleted none and holds under 1 GiB, and otherwise like latest. latest: at the time of its subscription; a classic consumer's start time then applies in every partition too. The default of 0.2.0 is latest."),
 
     CLUSTER_INITIAL(
             "cluster.initial",
@@ -508,7 +509,7 @@ public enum Setting {
             "3d",
             -1,
             Long.MAX_VALUE,
-            "Default retention time for new topics. -1: unlimited."),
+            "Default retention time for new topics. -1: unlimited. By default, dead letters are kept at least as long."),
     TOPIC_RETENTION_BYTES(
             "topic.retention.bytes",
             ValueKind.SIZE,
@@ -705,6 +706,11 @@ public enum Setting {
             0,
             600_000,
             "How long a stopping node waits for leadership of its partitions to be transferred."),
+    DEFAULTS_RELEASE(
+            ClusterOrigin.SETTING,
+            ValueKind.TEXT,
+            "auto",
+            "The release whose defaults apply where releases differ, such as 0.4.0 (see docs/operations/upgrades.md). auto: the one that the cluster comes from."),
     CONFIG_OVERRIDES(
             "config.overrides",
             ValueKind.BOOLEAN,

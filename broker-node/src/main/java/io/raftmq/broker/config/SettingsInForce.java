@@ -3,11 +3,14 @@ package io.raftmq.broker.config;
 import io.raftmq.client.wire.proto.ConfigEntry;
 import io.raftmq.client.wire.proto.ConfigOrigin;
 import io.raftmq.client.wire.proto.ConfigOverride;
+import io.raftmq.meta.model.ClusterOrigin;
+import io.raftmq.meta.model.Release;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,7 +27,7 @@ public final class SettingsInForce {
         Map<String, ConfigEntry> startup = config.startupValues().entries(config);
         entries = new LinkedHashMap<>(startup);
         overrides.stream()
-                .filter(each -> each.getNodeId() == 0)
+                .filter(each -> each.getNodeId() == 0 && !each.getKey().equals(ClusterOrigin.KEY))
                 .forEach(each -> lay(each, ConfigOrigin.ORIGIN_CLUSTER_OVERRIDE));
         overrides.stream()
                 .filter(each -> each.getNodeId() == config.nodeId())
@@ -86,6 +89,12 @@ public final class SettingsInForce {
     public boolean deletesUnconsumed() {
         ConfigEntry policy = entries.get(Setting.DISK_FULL_POLICY.key());
         return policy == null || policy.getValue().equals("delete");
+    }
+
+    /** Empty if {@code defaults.release} is auto. */
+    Optional<Release> chosenRelease() {
+        return Optional.ofNullable(entries.get(Setting.DEFAULTS_RELEASE.key()))
+                .flatMap(entry -> Release.of(entry.getValue()));
     }
 
     /** The overridden log levels by logger name; the root logger's name is empty. */

@@ -37,7 +37,8 @@ public final class TransactionCounters {
             } else if (wanted == TransactionDecision.TRANSACTION_COMMIT) {
                 committed.increment();
                 partition.add(PartitionCounters.Event.TRANSACTION_COMMITTED, 1);
-            } else if (wanted == TransactionDecision.TRANSACTION_ROLLBACK) {
+            } else if (wanted == TransactionDecision.TRANSACTION_ROLLBACK
+                    && results.get(i).getDecided() == wanted) {
                 rolledBack.increment();
                 partition.add(PartitionCounters.Event.TRANSACTION_ROLLED_BACK, 1);
             }

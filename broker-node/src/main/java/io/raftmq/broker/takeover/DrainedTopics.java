@@ -15,6 +15,7 @@ import io.raftmq.client.wire.proto.DeleteTopicRequest;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
 import io.raftmq.client.wire.proto.DiskFullPolicy;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.RetentionTimes;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicAttributes;
 import io.raftmq.meta.model.TopicConfig;
@@ -105,7 +106,13 @@ public final class DrainedTopics implements AutoCloseable {
                                 && now.config().attributes().equals(TopicAttributes.NONE)
                                 && now.config().diskFullPolicy() == DiskFullPolicy.DISK_FULL_DEFAULT
                                 && (SystemTopic.RETRY.matches(now.name())
-                                        || now.config().retentionMs() == TopicConfig.DEFAULT_RETENTION_MS))
+                                        || now.config().retentionMs() == TopicConfig.DEFAULT_RETENTION_MS
+                                        || now.config().retentionMs()
+                                                == RetentionTimes.longer(
+                                                        TopicConfig.DEFAULT_RETENTION_MS,
+                                                        node.config()
+                                                                .topicDefaults()
+                                                                .retentionMs())))
                         .isPresent();
     }
 

@@ -76,7 +76,7 @@ final class NodeCalls {
 
     private Request<ProduceResponse> produce(String topicName, MessageRecord message) {
         if (image().topic(topicName).isEmpty()) {
-            call(Request.of(ApiKey.CREATE_TOPIC, Topics.groupTopic(topicName)));
+            call(Request.of(ApiKey.CREATE_TOPIC, Topics.groupTopic(topicName, node)));
         }
         Topic topic = image().topic(topicName)
                 .orElseThrow(

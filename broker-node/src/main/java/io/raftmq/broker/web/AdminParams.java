@@ -12,6 +12,7 @@ import io.raftmq.client.ops.QuotaOps;
 import io.raftmq.client.ops.Syntax;
 import io.raftmq.client.ops.Warned;
 import io.raftmq.client.wire.text.Durations;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -30,14 +31,22 @@ public record AdminParams(Params params, UnaryOperator<String> naming) {
         return new AdminParams(form, name -> name.replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT));
     }
 
-    public TopicSettings topicSettings(@Nullable Integer replicas) {
+    public TopicSettings newTopic(@Nullable Integer replicas) {
+        return topicSettings(replicas, Durations::parse);
+    }
+
+    public TopicSettings topicChange() {
+        return topicSettings(null, Durations::parseLifetime);
+    }
+
+    private TopicSettings topicSettings(@Nullable Integer replicas, Function<String, Duration> retention) {
         return new TopicSettings(
                 replicas,
-                value("retention", Durations::parseLifetime),
+                value("retention", retention),
                 value("retentionBytes", Syntax::retentionBytes),
                 choice("flush", FlushMode.class),
                 value("maxMessageBytes", Syntax::maxMessageBytes),
-                value("dedupeWindow", Durations::parseLifetime),
+                value("dedupeWindow", Durations::parse),
                 choice("diskFullPolicy", DiskFullPolicy.class),
                 choice("permission", TopicPermission.class),
                 value("dedupeRetries", given -> params.flag(naming.apply("dedupeRetries"))),
@@ -55,7 +64,9 @@ public record AdminParams(Params params, UnaryOperator<String> naming) {
                 choice("whenExhausted", GroupSettings.WhenExhausted.class),
                 value("consumeTimeout", Durations::parse),
                 value("deadLetterRetention", Durations::parseLifetime),
-                choice("expiredTo", GroupSettings.ExpiredTo.class));
+                choice("expiredTo", GroupSettings.ExpiredTo.class),
+                null,
+                value("defaults", Function.identity()));
     }
 
     public Warned<Quota> setQuota(Admin admin, Quota.Kind kind, String name) {
@@ -70,6 +81,16 @@ public record AdminParams(Params params, UnaryOperator<String> naming) {
                 .flatMap(rate -> params.optional(naming.apply(rate)).stream())
                 .toList();
         return QuotaOps.set(admin, quota, typed);
+    }
+
+    /** A warning for each long-lasting duration that is written like {@code 30M}. */
+    public List<String> monthWarnings() {
+        return Stream.of("retention", "localRetention", "dedupeWindow", "ttl", "delay")
+                .map(naming)
+                .flatMap(name -> params.all(name).stream()
+                        .filter(Durations::looksLikeMonths)
+                        .map(text -> name + ": " + Durations.readAsMinutes(text.replaceAll("\\s", ""))))
+                .toList();
     }
 
     /** Bytes per second; 0 if the rate is absent or unlimited. */

@@ -3,6 +3,7 @@ package io.raftmq.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.meta.model.MetadataImage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,5 +32,29 @@ class SendSettingsTest {
         for (String bad : List.of("1s 5", "1s,,2s", "-1s", "none", "400d")) {
             assertThatThrownBy(() -> of(Map.of("delay-levels", bad))).hasMessageContaining("rocketmq.delay-levels");
         }
+    }
+
+    @Test
+    void aSettingTakesPrecedenceOverTheDefaultsOfARelease() throws Exception {
+        BrokerConfig config = BrokerConfig.of(
+                Map.of(
+                        "node.id",
+                        "1",
+                        "data.dir",
+                        "data",
+                        "defaults.release",
+                        "0.2.0",
+                        "rocketmq.transaction-first-check",
+                        "6s",
+                        "rocketmq.group-start",
+                        "rocketmq"),
+                Map.of());
+        ReleaseDefaults defaults = new LiveSettings(config).defaults(MetadataImage.EMPTY);
+        assertThat(defaults.firstCheck(SendSettings.of(config))).hasSeconds(6);
+        assertThat(SendSettings.of(config).defaultFirstCheckMs()).isZero();
+        assertThat(defaults.startsAtLatest("g")).isFalse();
+        assertThat(defaults.pendingChanges())
+                .contains(ChangedDefault.BROADCAST_FLAG.change)
+                .doesNotContain(ChangedDefault.FIRST_CHECK.change, ChangedDefault.GROUP_START.change);
     }
 }

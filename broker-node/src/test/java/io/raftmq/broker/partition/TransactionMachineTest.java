@@ -176,6 +176,42 @@ class TransactionMachineTest {
     }
 
     @Test
+    void aRollbackInAnswerToTheEarlyDefaultCheckIsNotFinal() {
+        TransactionTerms terms = TERMS.toBuilder()
+                .setFirstCheckMs(6_000)
+                .setCheckIntervalMs(30_000)
+                .build();
+        long id = partition
+                .committed(partition.leader.decideHalf(TestBatches.half(4, 40), terms, partition.now))
+                .heldId();
+        long chosen = partition
+                .committed(partition.leader.decideHalf(
+                        TestBatches.half(1, 10),
+                        terms.toBuilder().setFirstCheckMs(5_000).build(),
+                        partition.now))
+                .heldId();
+        partition.now += 6_000;
+        assertThat(ask(10)).hasSize(5);
+        TransactionEnd.Builder answer = rollback(id).toBuilder().setCheck(1).setDefaultFirstCheckMs(6_000);
+
+        assertThat(end(answer.build())).isEqualTo(TransactionEnded.getDefaultInstance());
+        assertThat(end(commit(id)).getOffset()).isZero();
+        assertThat(List.of(
+                        end(answer.setId(chosen).build()),
+                        end(answer.setId(id + 1).setCheck(0).build()),
+                        end(end(id + 2, TransactionDecision.TRANSACTION_ROLLBACK, 1))))
+                .as("a first check that the message chose, the producer's own decision, and a configured first check")
+                .allMatch(ended -> ended.getDecided() == TransactionDecision.TRANSACTION_ROLLBACK);
+
+        partition.now += 30_000;
+        assertThat(end(answer.setId(id + 3).setCheck(1).build()))
+                .as("a late answer to the early check")
+                .isEqualTo(TransactionEnded.getDefaultInstance());
+        assertThat(ask(10)).hasSize(1);
+        assertThat(end(answer.setCheck(2).build()).getDecided()).isEqualTo(TransactionDecision.TRANSACTION_ROLLBACK);
+    }
+
+    @Test
     void onlyTheAnswerToTheLastQuestionCounts() {
         long id = begin(partition, 1);
         assertThat(ask(10)).isEmpty();

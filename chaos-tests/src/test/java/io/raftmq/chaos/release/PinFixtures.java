@@ -39,6 +39,15 @@ final class PinFixtures {
         }
     }
 
+    /** Pins the defaults that are not pinned yet. */
+    @Test
+    void defaults() throws Exception {
+        Map<String, String> all = Defaults.current();
+        all.putAll(Defaults.pinned());
+        Files.write(
+                Defaults.PINNED, all.entrySet().stream().map(Object::toString).toList());
+    }
+
     /** Pins all samples, a cluster and its backup, as the release that {@code -Drelease} names. */
     @Test
     void release() throws Exception {
@@ -56,6 +65,7 @@ final class PinFixtures {
         }
         Files.copy(archive, release.cluster());
         release.writeHandles(handles);
+        defaults();
         Files.write(release.names(), OfferedNames.of(scratch.resolve("names")));
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(release.backup()))) {
             Archive.add(scratch.resolve("backup"), zip);

@@ -61,6 +61,7 @@ final class ReleasedClusterTest {
             nodes.start();
             try (RaftMqClient client = nodes.connect(ClusterContent.ADMINISTRATOR.name(), ClusterContent.PASSWORD)) {
                 findMetadata(client.admin(), release);
+                findDefaults(nodes, release);
                 for (int node : ReleaseNodes.IDS) {
                     lead(client.admin(), MESSAGES, node);
                     findMessages(client);
@@ -92,6 +93,8 @@ final class ReleasedClusterTest {
                     Level4Content.awaitStandby(client.admin());
                     useIncompleteBackup(release, nodes, client);
                 }
+                nodes.run("cluster", "alter", "--feature-level", "" + FeatureLevel.SUPPORTED);
+                findDefaults(nodes, release);
             }
             assertThat(nodes.faults()).isEmpty();
         }
@@ -113,6 +116,7 @@ final class ReleasedClusterTest {
             try (RaftMqClient client = nodes.connect(ClusterContent.ADMINISTRATOR.name(), ClusterContent.PASSWORD);
                     GatewayContent gateways = new GatewayContent(nodes.node(2), client.admin())) {
                 findMetadata(client.admin(), release);
+                findDefaults(nodes, release);
                 findMessages(client);
                 findGroup(client);
                 findTrimmed(client);
@@ -137,6 +141,7 @@ final class ReleasedClusterTest {
             nodes.promoteStandby();
             try (RaftMqClient client = nodes.connect(ClusterContent.ADMINISTRATOR.name(), ClusterContent.PASSWORD)) {
                 findMetadata(client.admin(), release);
+                findDefaults(nodes, release);
                 findMessages(client);
                 findGroup(client);
                 findTrimmed(client);
@@ -172,6 +177,14 @@ final class ReleasedClusterTest {
             return ByteBuffer.wrap(Files.readAllBytes(manifests.findFirst().orElseThrow()))
                     .getInt(Long.BYTES);
         }
+    }
+
+    private static void findDefaults(ReleaseNodes nodes, Release release) {
+        assertThat(nodes.run(0, "config", "get", "defaults").lines())
+                .filteredOn(line -> line.contains("defaults.release"))
+                .singleElement()
+                .asString()
+                .contains(release.name());
     }
 
     private static void findTiered(RaftMqClient client) {

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 
 /** Consumer groups: looked at, changed and deleted, and how far they are. Thread-safe. */
 final class GroupCalls {
+    private static final int DEFAULTS_LEVEL = 5;
 
     private final MetadataCalls metadata;
     private final TopicCalls topics;
@@ -81,6 +82,9 @@ final class GroupCalls {
     }
 
     GroupSettings alter(String group, GroupSettings change) {
+        if (change.defaults() != null) {
+            topics.requireUpgraded("choosing a group's defaults", DEFAULTS_LEVEL, List.of());
+        }
         if (Boolean.TRUE.equals(change.paused())) {
             topics.requireUpgraded("pausing a group", List.of());
         }

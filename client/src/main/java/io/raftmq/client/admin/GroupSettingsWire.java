@@ -41,6 +41,9 @@ final class GroupSettingsWire {
                             ? ExpiredTo.EXPIRED_DEAD_LETTER
                             : ExpiredTo.EXPIRED_NOWHERE);
         }
+        if (settings.defaults() != null) {
+            wire.setDefaults(settings.defaults());
+        }
         if (settings.paused() != null) {
             wire.setPaused(settings.paused());
         }
@@ -74,7 +77,8 @@ final class GroupSettingsWire {
                 wire.getExpiredTo() == ExpiredTo.EXPIRED_DEAD_LETTER
                         ? GroupSettings.ExpiredTo.DEAD_LETTER
                         : GroupSettings.ExpiredTo.NOWHERE,
-                wire.getPaused() ? Boolean.TRUE : null);
+                wire.getPaused() ? Boolean.TRUE : null,
+                wire.hasDefaults() ? wire.getDefaults() : null);
     }
 
     private static RetryPolicy retry(io.raftmq.client.wire.proto.RetryPolicy wire) {

@@ -161,13 +161,16 @@ final class TopicCalls {
 
     /** A metadata leader of 0.2.0 would ignore a newer setting and report success. */
     void requireUpgraded(String setting, List<String> topics) {
-        if (metadata.metadata(topics).getNodesList().stream()
-                .anyMatch(node -> node.getMaxFeatureLevel() < SETTINGS_LEVEL)) {
+        requireUpgraded(setting, SETTINGS_LEVEL, topics);
+    }
+
+    void requireUpgraded(String setting, int level, List<String> topics) {
+        if (metadata.metadata(topics).getNodesList().stream().anyMatch(node -> node.getMaxFeatureLevel() < level)) {
             throw new RaftMqException(
                     FailureCode.FEATURE_LEVEL,
                     false,
                     false,
-                    setting + " requires feature level " + SETTINGS_LEVEL + ": upgrade every node first");
+                    setting + " requires feature level " + level + ": upgrade every node first");
         }
     }
 }

@@ -163,7 +163,7 @@ final class Descriptions {
 
     static String classicText(GroupSettings settings) {
         return "retries as set by the clients, dead letter retention " + retention(settings.deadLetterRetention())
-                + (Boolean.TRUE.equals(settings.paused()) ? ", PAUSED" : "");
+                + remarks(settings);
     }
 
     static String text(GroupSettings settings) {
@@ -176,7 +176,12 @@ final class Descriptions {
                 + ", when exhausted " + settings.whenExhausted()
                 + ", consume timeout " + retention(settings.consumeTimeout())
                 + ", dead letter retention " + retention(settings.deadLetterRetention())
-                + ", expired to " + settings.expiredTo() + (Boolean.TRUE.equals(settings.paused()) ? ", PAUSED" : "");
+                + ", expired to " + settings.expiredTo() + remarks(settings);
+    }
+
+    private static String remarks(GroupSettings settings) {
+        return (settings.defaults() == null ? "" : ", defaults of " + settings.defaults())
+                + (Boolean.TRUE.equals(settings.paused()) ? ", PAUSED" : "");
     }
 
     static String list(List<Integer> nodes) {

@@ -35,7 +35,8 @@ final class GroupSettingsOptions {
     @Option(
             names = "--dead-letter-retention",
             paramLabel = "DURATION",
-            description = "How long dead letters are kept, or 'none' for no limit; default 3d",
+            description =
+                    "How long dead letters are kept, or 'none' for no limit; default 3d, or topic.retention.time if longer",
             converter = Units.LifetimeConverter.class)
     private @Nullable Duration deadLetterRetention;
 
@@ -43,6 +44,13 @@ final class GroupSettingsOptions {
             names = "--expired-to",
             description = "Destination of messages whose TTL has expired: ${COMPLETION-CANDIDATES}; default NOWHERE")
     private @Nullable ExpiredTo expiredTo;
+
+    @Option(
+            names = "--defaults",
+            paramLabel = "RELEASE",
+            description =
+                    "The release whose defaults the group has, such as 0.2.0, or 'cluster' to follow defaults.release")
+    private @Nullable String defaults;
 
     static GroupSettings change(@Nullable GroupSettingsOptions given) {
         return given == null
@@ -53,6 +61,8 @@ final class GroupSettingsOptions {
                         given.whenExhausted,
                         given.consumeTimeout,
                         given.deadLetterRetention,
-                        given.expiredTo);
+                        given.expiredTo,
+                        null,
+                        given.defaults);
     }
 }

@@ -5,7 +5,6 @@ import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.cli.support.Units;
 import io.raftmq.client.wire.FilterSlips;
 import io.raftmq.client.wire.text.Counts;
 import java.io.IOException;
@@ -139,10 +138,7 @@ final class ProduceCommand implements Callable<Integer> {
                     + " first")
     private @Nullable Integer priority;
 
-    @Option(
-            names = "--ttl",
-            description = "Time to live, counted from arrival, e.g. 90s, 15m or 2h",
-            converter = Units.LifetimeConverter.class)
+    @Option(names = "--ttl", description = "Time to live, counted from arrival, e.g. 90s, 15m or 2h")
     private @Nullable Duration timeToLive;
 
     @Option(names = "--delay", paramLabel = "DURATION", description = "Delivery delay, e.g. 30s; at most 366d")

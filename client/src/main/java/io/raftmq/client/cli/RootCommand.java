@@ -165,6 +165,7 @@ final class RootCommand {
         for (ParseResult level = result; level != null; level = level.subcommand()) {
             level.matchedOptions()
                     .forEach(option -> given.add(option.longestName().substring(2)));
+            MonthWarnings.of(level).forEach(this::warn);
         }
     }
 

@@ -267,8 +267,7 @@ final class TopicCommand {
         @Option(
                 names = "--retention",
                 paramLabel = "DURATION",
-                description = "How long messages are kept, or 'none' for no limit",
-                converter = Units.LifetimeConverter.class)
+                description = "How long messages are kept, or 'none' for no limit")
         private @Nullable Duration retention;
 
         @Option(
@@ -316,8 +315,7 @@ final class TopicCommand {
         @Option(
                 names = "--dedupe-window",
                 paramLabel = "DURATION",
-                description = "How long dedupe keys are retained; default 4h",
-                converter = Units.LifetimeConverter.class)
+                description = "How long dedupe keys are retained; default 4h")
         private @Nullable Duration dedupeWindow;
 
         @Option(

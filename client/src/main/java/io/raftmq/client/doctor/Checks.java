@@ -53,6 +53,7 @@ public final class Checks {
         GroupChecks.run(checks.reports, nowMs, checks.findings);
         LimitChecks.run(checks.reports, checks.findings);
         checks.checkVersions();
+        DefaultsChecks.run(checks.reports, checks.findings);
         int partitions = metadata.getTopicsList().stream()
                 .mapToInt(TopicInfo::getPartitionsCount)
                 .sum();

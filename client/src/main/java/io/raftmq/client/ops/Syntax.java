@@ -88,7 +88,7 @@ public final class Syntax {
         if (text.strip().equalsIgnoreCase("off")) {
             return Duration.ZERO;
         }
-        Duration time = Durations.parseLifetime(text);
+        Duration time = Durations.parse(text);
         if (time.isZero()) {
             throw new ValueException(text, "is ambiguous; write off to stop uploads, or a time such as 10m");
         }

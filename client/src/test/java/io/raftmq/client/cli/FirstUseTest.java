@@ -148,7 +148,6 @@ class FirstUseTest {
         "topic, describe",
         "help topic make, make",
         "topic alter t --retention 6M, minutes or months",
-        "produce t --ttl 6M, minutes or months",
         "group alter g --dead-letter-retention 1M, minutes or months",
         "topic list --profile none, no profile none",
         "profile set ../x -b h:1, not a valid profile name"

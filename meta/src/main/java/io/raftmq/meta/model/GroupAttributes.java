@@ -1,11 +1,20 @@
 package io.raftmq.meta.model;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * Whether a group may consume, and what RocketMQ's tools have declared about it.
+ * Whether a group may consume, which defaults it has, and what RocketMQ's tools have declared about it.
  *
  * @param broadcastDisabled applies to RocketMQ's broadcasting push consumers
  * @param toolFields JSON that only RocketMQ's tools read; empty if they have not declared the group
+ * @param defaults null to follow the cluster
+ * @param choseThreeDays whether a dead letter retention of 3 days was set. Otherwise that stored value stands for the cluster's default
  */
-public record GroupAttributes(boolean paused, boolean broadcastDisabled, String toolFields) {
-    public static final GroupAttributes NONE = new GroupAttributes(false, false, "");
+public record GroupAttributes(
+        boolean paused,
+        boolean broadcastDisabled,
+        String toolFields,
+        @Nullable Release defaults,
+        boolean choseThreeDays) {
+    public static final GroupAttributes NONE = new GroupAttributes(false, false, "", null, false);
 }

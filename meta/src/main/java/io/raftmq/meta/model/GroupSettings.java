@@ -11,7 +11,7 @@ import java.util.Map;
  * @param maxAttempts deliveries of one message before it is exhausted, 1 to 10,000; default 16
  * @param whenExhausted what becomes of it then; default to the dead letter queue
  * @param consumeTimeoutMs the lease of a receive that names none, 1 s to 12 h; default 15 min
- * @param deadLetterRetentionMs how long a dead letter is kept; -1 = for ever; default 3 days
+ * @param deadLetterRetentionMs how long a dead letter is kept; -1 = for ever; default the cluster's
  * @param expiredTo where messages go whose time to live is over; default nowhere
  * @param fifo whether RocketMQ's tools declared it FIFO. Message groups are delivered in order either way
  * @param popByTopic the request modes that were set for classic consumers: true for POP, false for PULL
@@ -68,7 +68,23 @@ public record GroupSettings(
 
     /** The same, but dead letters do not expire. */
     public GroupSettings keepingDeadLetters() {
+        return withDeadLetterRetention(FOR_EVER);
+    }
+
+    /** For the settings as they are stored: whether the group has set a dead letter retention. */
+    public boolean hasOwnDeadLetterRetention() {
+        return deadLetterRetentionMs != DEFAULT.deadLetterRetentionMs || attributes.choseThreeDays();
+    }
+
+    /** Completes stored settings with the cluster's defaults. */
+    public GroupSettings in(ClusterSettings cluster) {
+        return hasOwnDeadLetterRetention() || deadLetterRetentionMs == cluster.deadLetterRetentionMs()
+                ? this
+                : withDeadLetterRetention(cluster.deadLetterRetentionMs());
+    }
+
+    private GroupSettings withDeadLetterRetention(long ms) {
         return new GroupSettings(
-                retry, maxAttempts, whenExhausted, consumeTimeoutMs, FOR_EVER, expiredTo, fifo, popByTopic, attributes);
+                retry, maxAttempts, whenExhausted, consumeTimeoutMs, ms, expiredTo, fifo, popByTopic, attributes);
     }
 }

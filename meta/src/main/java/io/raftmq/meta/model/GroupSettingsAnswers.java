@@ -20,6 +20,10 @@ public final class GroupSettingsAnswers {
         if (settings.attributes().paused()) {
             answer.setPaused(true);
         }
+        Release defaults = settings.attributes().defaults();
+        if (defaults != null) {
+            answer.setDefaults(defaults.version());
+        }
         return answer.build();
     }
 

@@ -181,6 +181,11 @@ public record MetadataImage(
 
     /** A group's settings, whether there is such a group or not. */
     public GroupSettings settingsOf(String group) {
+        return storedSettingsOf(group).in(settings());
+    }
+
+    /** The same without the cluster's defaults. */
+    public GroupSettings storedSettingsOf(String group) {
         GroupSettings set = groupSettings.get(group);
         return set == null ? GroupSettings.DEFAULT : set;
     }

@@ -15,11 +15,24 @@ public final class RetentionTimes {
         if (!SystemTopic.DEAD.matches(topic.name())) {
             return own;
         }
-        long ofGroup = image.settingsOf(SystemTopic.DEAD.group(topic.name())).deadLetterRetentionMs();
+        String group = SystemTopic.DEAD.group(topic.name());
+        long ofGroup = image.settingsOf(group).deadLetterRetentionMs();
         if (own == TopicConfig.DEFAULT_RETENTION_MS) {
             return ofGroup;
         }
-        return ofGroup == GroupSettings.DEFAULT.deadLetterRetentionMs() ? own : longer(own, ofGroup);
+        return image.storedSettingsOf(group).hasOwnDeadLetterRetention() ? longer(own, ofGroup) : own;
+    }
+
+    /**
+     * The retention with which a group's dead-letter topic is created. It follows the group, unless the group's default is still
+     * shorter than the node's for topics, as it is below feature level 5.
+     */
+    public static long ofNewDeadLetterTopic(MetadataImage image, String group, long topicDefaultMs) {
+        long clusterMs = image.settings().deadLetterRetentionMs();
+        return image.storedSettingsOf(group).hasOwnDeadLetterRetention()
+                        || longer(clusterMs, topicDefaultMs) == clusterMs
+                ? TopicConfig.DEFAULT_RETENTION_MS
+                : topicDefaultMs;
     }
 
     public static long longer(long one, long other) {

@@ -8,7 +8,7 @@ package io.raftmq.meta.model;
 public record SettingOverride(int node, String key, String value) {
     public static final int ALL_NODES = 0;
 
-    /** The one override that a backup holds, because it decides whether messages are kept. */
+    /** A backup holds this override, because it decides whether messages are kept. */
     public static final SettingOverride KEEP_UNCONSUMED = new SettingOverride(ALL_NODES, "disk.full.policy", "refuse");
 
     /** Its key in the image. */

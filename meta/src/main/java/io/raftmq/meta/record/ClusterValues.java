@@ -17,8 +17,11 @@ public final class ClusterValues {
     private ClusterValues() {}
 
     public static SettingsChanged of(ClusterSettings settings) {
-        return SettingsChanged.newBuilder()
-                .setAutoCreateTopics(settings.autoCreateTopics())
+        SettingsChanged.Builder value = SettingsChanged.newBuilder();
+        if (settings.deadLetterRetentionMs() != ClusterSettings.DEFAULT.deadLetterRetentionMs()) {
+            value.setDeadLetterRetentionMs(settings.deadLetterRetentionMs());
+        }
+        return value.setAutoCreateTopics(settings.autoCreateTopics())
                 .setDefaultPartitions(settings.defaultPartitions())
                 .setDefaultReplication(settings.defaultReplication())
                 .build();
@@ -26,7 +29,8 @@ public final class ClusterValues {
 
     public static ClusterSettings from(SettingsChanged value) {
         return new ClusterSettings(
-                value.getAutoCreateTopics(), value.getDefaultPartitions(), value.getDefaultReplication());
+                        value.getAutoCreateTopics(), value.getDefaultPartitions(), value.getDefaultReplication())
+                .keepingDeadLettersFor(value.getDeadLetterRetentionMs());
     }
 
     public static MetaGroupChanged of(Membership membership) {

@@ -127,6 +127,9 @@ public final class FeatureLevel {
     /** From here on nodes can have a site, and a second site can keep standby copies. */
     public static final int SITES = 4;
 
+    /** From here on a group can choose a release's defaults, and the default dead letter retention follows {@code topic.retention.time}. */
+    public static final int GROUP_DEFAULTS = 5;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 5;
 

@@ -4,6 +4,7 @@ import io.raftmq.client.wire.proto.ExpiredTo;
 import io.raftmq.client.wire.proto.WhenExhausted;
 import io.raftmq.meta.model.GroupAttributes;
 import io.raftmq.meta.model.GroupSettings;
+import io.raftmq.meta.model.Release;
 import io.raftmq.meta.model.RetryPolicy;
 import io.raftmq.meta.proto.GroupSettingsValue;
 import java.util.Map;
@@ -14,11 +15,14 @@ public final class GroupSettingsValues {
     private GroupSettingsValues() {}
 
     public static GroupSettingsValue of(GroupSettings settings) {
+        Release defaults = settings.attributes().defaults();
         GroupSettingsValue.Builder value = GroupSettingsValue.newBuilder()
                 .setFifo(settings.fifo())
                 .setPaused(settings.attributes().paused())
                 .setBroadcastDisabled(settings.attributes().broadcastDisabled())
                 .setToolFields(settings.attributes().toolFields())
+                .setDefaultsLevel(defaults == null ? 0 : defaults.featureLevel())
+                .setChoseThreeDays(settings.attributes().choseThreeDays())
                 .setMaxAttempts(settings.maxAttempts())
                 .setWhenExhausted(settings.whenExhausted().getNumber())
                 .setConsumeTimeoutMs(settings.consumeTimeoutMs())
@@ -63,6 +67,11 @@ public final class GroupSettingsValues {
                 expiredTo,
                 value.getFifo(),
                 popByTopic,
-                new GroupAttributes(value.getPaused(), value.getBroadcastDisabled(), value.getToolFields()));
+                new GroupAttributes(
+                        value.getPaused(),
+                        value.getBroadcastDisabled(),
+                        value.getToolFields(),
+                        value.getDefaultsLevel() == 0 ? null : Release.ofLevel(value.getDefaultsLevel()),
+                        value.getChoseThreeDays()));
     }
 }

@@ -8,7 +8,9 @@ import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.RouteAnswers;
+import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.state.Decider;
+import io.raftmq.meta.state.DefaultsRules;
 import io.raftmq.meta.state.LeaderMemory;
 import io.raftmq.meta.state.Upkeep;
 import io.raftmq.store.CommittedEntry;
@@ -18,6 +20,7 @@ import io.raftmq.store.GroupOptions;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -257,7 +260,10 @@ final class MetadataNode implements MetadataService {
                 lastMeasured = now;
                 limitUses = memory.limitUses(image);
             }
-            return Upkeep.due(image, memory, group.membership(), clock.getAsLong());
+            List<MetaRecord> due = new ArrayList<>(Upkeep.due(image, memory, group.membership(), clock.getAsLong()));
+            due.addAll(
+                    DefaultsRules.keepDeadLettersFor(image, options.settings().deadLetterRetentionMs()));
+            return due;
         });
         keeper.tick(image(), now);
     }

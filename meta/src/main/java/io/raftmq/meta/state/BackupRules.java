@@ -11,6 +11,7 @@ import io.raftmq.client.wire.proto.BackupTopic;
 import io.raftmq.client.wire.proto.Grants;
 import io.raftmq.client.wire.proto.ScramVerifier;
 import io.raftmq.client.wire.proto.UserAction;
+import io.raftmq.meta.model.ClusterOrigin;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.model.MetaException;
@@ -167,6 +168,8 @@ final class BackupRules {
                     .setDefaultPartitions(image.settings().defaultPartitions())
                     .setKeepsUnconsumed(SettingOverride.KEEP_UNCONSUMED.equals(
                             image.overrides().get(SettingOverride.KEEP_UNCONSUMED.id())))
+                    .setDefaultsRelease(ClusterOrigin.defaults(image).version())
+                    .setDeadLetterRetentionMs(image.settings().deadLetterRetentionMs())
                     .setUsers(image.users().size()));
         }
 

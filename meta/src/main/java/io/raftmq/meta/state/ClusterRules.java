@@ -39,7 +39,8 @@ final class ClusterRules {
         ClusterSettings changed = new ClusterSettings(
                 request.hasAutoCreateTopics() ? request.getAutoCreateTopics() : settings.autoCreateTopics(),
                 request.hasDefaultPartitions() ? request.getDefaultPartitions() : settings.defaultPartitions(),
-                settings.defaultReplication());
+                settings.defaultReplication(),
+                settings.deadLetterRetentionMs());
         if (!changed.equals(settings)) {
             records.add(MetaRecord.newBuilder()
                     .setSettingsChanged(ClusterValues.of(changed))

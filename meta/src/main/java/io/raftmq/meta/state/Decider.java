@@ -121,6 +121,7 @@ public final class Decider {
         if (rule == null) {
             throw new MetaException(ErrorCode.UNKNOWN_API, "the metadata group does not handle " + api);
         }
-        return rule.decide(request, image, memory, now);
+        Decision decision = rule.decide(request, image, memory, now);
+        return new Decision(DefaultsRules.keepingOrigin(image, decision.records()), decision.answer());
     }
 }

@@ -5,10 +5,13 @@ import io.raftmq.client.wire.proto.RetryBackoff;
 import io.raftmq.client.wire.proto.WhenExhausted;
 import io.raftmq.meta.model.GroupAttributes;
 import io.raftmq.meta.model.GroupSettings;
+import io.raftmq.meta.model.Release;
 import io.raftmq.meta.model.RetryPolicy;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Changes a group's settings, and keeps them within bounds. */
 final class GroupLimits {
@@ -20,7 +23,8 @@ final class GroupLimits {
     private GroupLimits() {}
 
     /** The settings after a change; a field that is absent stays. */
-    static GroupSettings changed(GroupSettings now, io.raftmq.client.wire.proto.GroupSettings change) {
+    static GroupSettings changed(
+            GroupSettings now, io.raftmq.client.wire.proto.GroupSettings change, int featureLevel) {
         return checked(new GroupSettings(
                 change.hasRetry() ? policy(change.getRetry()) : now.retry(),
                 change.hasMaxAttempts() ? change.getMaxAttempts() : now.maxAttempts(),
@@ -30,7 +34,7 @@ final class GroupLimits {
                 change.hasExpiredTo() ? change.getExpiredTo() : now.expiredTo(),
                 change.hasFifo() ? change.getFifo() : now.fifo(),
                 requestModes(now, change),
-                changed(now.attributes(), change)));
+                changed(now.attributes(), change, featureLevel)));
     }
 
     private static Map<String, Boolean> requestModes(
@@ -43,14 +47,27 @@ final class GroupLimits {
         return modes;
     }
 
-    private static GroupAttributes changed(GroupAttributes now, io.raftmq.client.wire.proto.GroupSettings change) {
+    private static GroupAttributes changed(
+            GroupAttributes now, io.raftmq.client.wire.proto.GroupSettings change, int featureLevel) {
         Bounds.check(
                 change.getToolFields().matches("[ -~]{0,256}"),
                 "tool_fields must have at most 256 printable ASCII characters");
         return new GroupAttributes(
                 change.hasPaused() ? change.getPaused() : now.paused(),
                 change.hasBroadcastDisabled() ? change.getBroadcastDisabled() : now.broadcastDisabled(),
-                change.hasToolFields() ? change.getToolFields() : now.toolFields());
+                change.hasToolFields() ? change.getToolFields() : now.toolFields(),
+                change.hasDefaults() ? defaults(change.getDefaults()) : now.defaults(),
+                change.hasDeadLetterRetentionMs() && featureLevel >= FeatureLevel.GROUP_DEFAULTS
+                        ? change.getDeadLetterRetentionMs() == GroupSettings.DEFAULT.deadLetterRetentionMs()
+                        : now.choseThreeDays());
+    }
+
+    private static @Nullable Release defaults(String choice) {
+        return choice.equalsIgnoreCase("cluster")
+                ? null
+                : Release.of(choice)
+                        .orElseThrow(() -> Bounds.invalid("defaults is " + Bounds.quoted(choice)
+                                + "; it must be cluster or one of " + String.join(", ", Release.versions())));
     }
 
     private static GroupSettings checked(GroupSettings settings) {

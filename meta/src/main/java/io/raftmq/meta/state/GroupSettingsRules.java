@@ -23,11 +23,14 @@ final class GroupSettingsRules {
                 Bounds.name("topic", topic, image);
             }
         }
-        GroupSettings now = image.settingsOf(name);
-        GroupSettings wanted = GroupLimits.changed(now, request.getChange());
+        GroupSettings now = image.storedSettingsOf(name);
+        GroupSettings wanted = GroupLimits.changed(now, request.getChange(), image.featureLevel());
         AlterGroupResponse answer = AlterGroupResponse.newBuilder()
-                .setSettings(GroupSettingsAnswers.of(wanted))
+                .setSettings(GroupSettingsAnswers.of(wanted.in(image.settings())))
                 .build();
+        if (wanted.attributes().defaults() != null) {
+            Bounds.level("choosing a group's defaults", FeatureLevel.GROUP_DEFAULTS, image);
+        }
         if (wanted.fifo()) {
             Bounds.level("storing a group's FIFO flag", FeatureLevel.TAKEOVER, image);
         }

@@ -23,7 +23,7 @@ public final class Upkeep {
 
     private Upkeep() {}
 
-    /** Forms the cluster, with the settings it begins with. */
+    /** Forms the cluster, with those of its settings that feature level 1 can store. */
     public static List<MetaRecord> form(
             String clusterId, SortedMap<Integer, Directory> nodes, ClusterSettings settings) {
         ClusterFormed.Builder formed = ClusterFormed.newBuilder().setClusterId(clusterId);
@@ -32,7 +32,8 @@ public final class Upkeep {
         return List.of(
                 MetaRecord.newBuilder().setClusterFormed(formed).build(),
                 MetaRecord.newBuilder()
-                        .setSettingsChanged(ClusterValues.of(settings))
+                        .setSettingsChanged(
+                                ClusterValues.of(settings).toBuilder().clearDeadLetterRetentionMs())
                         .build());
     }
 

@@ -10,6 +10,8 @@ import io.raftmq.broker.api.LocalCaller;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.LiveSettings;
+import io.raftmq.broker.config.ReleaseDefaults;
 import io.raftmq.broker.metrics.HiddenRefusals;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.net.WireServer;
@@ -23,12 +25,17 @@ import org.jspecify.annotations.Nullable;
 /** The parts of a node that a gateway may use. */
 public record GatewayServices(
         BrokerConfig config,
+        LiveSettings settings,
         BrokerApi api,
         Access access,
         WireServer server,
         PeerLinks links,
         EventLoops loops,
         HiddenRefusals refusals) {
+    public ReleaseDefaults defaults() {
+        return settings.defaults(api.image());
+    }
+
     /** A caller with all permissions, for requests that a gateway makes on its own behalf. */
     public Caller nodeCaller(EventExecutor loop) {
         ClusterKey key = access.key();

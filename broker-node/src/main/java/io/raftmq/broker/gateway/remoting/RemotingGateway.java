@@ -108,7 +108,7 @@ public final class RemotingGateway implements Gateway {
                 clients,
                 new ClientRelay(clients, nodes, peers),
                 new Routes(settings, node.api(), nodes),
-                new Topics(),
+                new Topics(node),
                 new MessageSender(node),
                 Map.copyOf(writers),
                 counters,

@@ -1,5 +1,6 @@
 package io.raftmq.broker.monitor.stats;
 
+import io.raftmq.broker.config.ReleaseDefaults;
 import io.raftmq.broker.metrics.Elections;
 import io.raftmq.client.objectstore.FileSystemSize;
 import io.raftmq.client.wire.Build;
@@ -15,6 +16,7 @@ import io.raftmq.client.wire.proto.TrafficReport;
 import io.raftmq.client.wire.proto.TrafficRequest;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Node;
+import io.raftmq.meta.model.Release;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.raft.Scrubber;
 import java.nio.ByteBuffer;
@@ -65,6 +67,10 @@ final class NodeReporter {
         StandbyCopies.add(node, image, report);
         report.addAllLimits(limits.sample(image, report.getLogBytes() + report.getStateBytes()));
         report.getDiskBuilder().addAllEarlyDeletions(SpaceLosses.of(report.getPartitionsList(), image));
+        ReleaseDefaults defaults = node.settings().defaults(image);
+        report.setDefaultsRelease(defaults.release().version())
+                .setNewestRelease(Release.CURRENT.version())
+                .addAllDefaultChanges(defaults.pendingChanges());
         Runtime jvm = Runtime.getRuntime();
         report.setNodeId(node.config().nodeId())
                 .setVersion(Build.CURRENT.version())

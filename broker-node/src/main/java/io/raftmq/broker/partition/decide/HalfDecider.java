@@ -232,7 +232,15 @@ final class HalfDecider {
                 request.getOperator() ? DecidedBy.OPERATOR : end.getCheck() != 0 ? DecidedBy.CHECK : DecidedBy.PRODUCER;
         switch (end.getDecision()) {
             case TRANSACTION_COMMIT -> ending.add(true, by, open.id());
-            case TRANSACTION_ROLLBACK -> ending.add(false, by, open.id());
+            case TRANSACTION_ROLLBACK -> {
+                // The local transaction may still be running, so the next check asks again.
+                boolean tooEarly = by == DecidedBy.CHECK
+                        && open.schedule().firstMs() == end.getDefaultFirstCheckMs()
+                        && open.wasCheckedEarly();
+                if (!tooEarly) {
+                    ending.add(false, by, open.id());
+                }
+            }
             case TRANSACTION_UNKNOWN, UNRECOGNIZED -> {
                 // the question is answered, and comes again
             }

@@ -28,6 +28,7 @@ import io.raftmq.meta.record.NodeValues;
 import io.raftmq.meta.record.QueuedMoveValues;
 import io.raftmq.meta.record.SiteValues;
 import io.raftmq.meta.record.TopicValues;
+import io.raftmq.meta.state.DefaultsRules;
 import io.raftmq.meta.state.NumberJumps;
 import io.raftmq.store.GroupId;
 import java.nio.ByteBuffer;
@@ -51,7 +52,7 @@ final class MetadataEntries {
      * @param firstIndex the Raft index of the first entry; the others follow it
      */
     static List<ByteBuffer> of(RecoveryPlan plan, MetadataImage image, long firstIndex) {
-        List<MetaRecord> records = records(plan, image);
+        List<MetaRecord> records = DefaultsRules.keepingOrigin(image, records(plan, image));
         List<ByteBuffer> entries = new ArrayList<>();
         for (int from = 0; from < records.size(); ) {
             int to = endOfEntry(records, from);

@@ -1,5 +1,6 @@
 package io.raftmq.broker.web.console;
 
+import io.raftmq.broker.config.ReleaseDefaults;
 import io.raftmq.broker.monitor.stats.Stats;
 import io.raftmq.broker.web.console.access.AuditLogPage;
 import io.raftmq.broker.web.console.access.QuotaPage;
@@ -27,7 +28,12 @@ public final class Console {
     private Console() {}
 
     /** @param hasMetadataLeader whether this node knows the metadata group's leader */
-    public static void addTo(Router router, Stats stats, int nodeId, Supplier<Boolean> hasMetadataLeader) {
+    public static void addTo(
+            Router router,
+            Stats stats,
+            int nodeId,
+            Supplier<Boolean> hasMetadataLeader,
+            Supplier<ReleaseDefaults> defaults) {
         Site site = new Site(router, stats, nodeId);
         site.addBasics();
         Overview.addTo(site, hasMetadataLeader);
@@ -42,7 +48,7 @@ public final class Console {
         WaitingPage.addTo(site);
         GroupPages.addTo(site);
         GroupActions.addTo(site);
-        DeadLetterPages.addTo(site);
+        DeadLetterPages.addTo(site, defaults);
         DeadLetterActions.addTo(site);
         UserPage.addTo(site);
         QuotaPage.addTo(site);

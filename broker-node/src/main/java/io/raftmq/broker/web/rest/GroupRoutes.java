@@ -51,6 +51,7 @@ final class GroupRoutes {
                 .with("consumeTimeout:duration", "The lease duration for consumers that do not set one")
                 .with("deadLetterRetention:duration", "How long dead letters are kept, or `none` for no limit")
                 .with("expiredTo", "`NOWHERE` or `DEAD_LETTER`")
+                .with("defaults", "The release whose defaults the group has, such as `0.2.0`, or `cluster`")
                 .withDryRun(in -> Losses.ofAlteringGroup(
                         in.admin(), in.group(), in.values().groupSettings()))
                 .returns(

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A request's checked parameters. Getters return null for an absent one, and refuse a bad value by its name. */
@@ -101,6 +102,17 @@ final class Input {
 
     AdminParams values() {
         return new AdminParams(params, this::declared);
+    }
+
+    /** Also looks at the messages of a batch, which must have been checked. */
+    Optional<String> monthWarning() {
+        Stream<Params> timed = json.path("messages")
+                .valueStream()
+                .filter(message -> message.has("ttl") || message.has("delay"))
+                .map(Params::of);
+        return Stream.concat(Stream.of(params), timed)
+                .flatMap(each -> new AdminParams(each, name -> name).monthWarnings().stream())
+                .findFirst();
     }
 
     String topic() {

@@ -95,9 +95,12 @@ final class Operation {
 
     CompletableFuture<WebResponse> handle(WebRequest request) throws Exception {
         Input in = Input.of(request, this);
-        return dryRun != null && in.flag("dryRun")
+        CompletableFuture<WebResponse> result = dryRun != null && in.flag("dryRun")
                 ? CompletableFuture.completedFuture(Output.json(200, LossJson.DRY_RUN, dryRun.handle(in)))
                 : Objects.requireNonNull(handler).handle(in);
+        return in.monthWarning()
+                .map(warning -> result.thenApply(done -> done.withHeader("Warning", "299 - \"" + warning + "\"")))
+                .orElse(result);
     }
 
     boolean hasDryRun() {

@@ -179,7 +179,7 @@ final class SendRoutes {
                 Map.entry("partitionKey", message::partitionKey),
                 Map.entry("partition", text -> message.partition(in.integer("partition", 0, 9_999, 0))),
                 Map.entry("priority", text -> message.priority(in.integer("priority", 0, 9, 0))),
-                Map.entry("ttl", text -> message.timeToLive(Durations.parseLifetime(text))),
+                Map.entry("ttl", text -> message.timeToLive(Durations.parse(text))),
                 Map.entry("delay", text -> message.delay(Durations.parse(text))),
                 Map.entry("deliverAt", text -> message.deliverAt(Input.parseTime(text))),
                 Map.entry("delayLevel", text -> message.delayLevel(in.integer("delayLevel", 0, Integer.MAX_VALUE, 0))));

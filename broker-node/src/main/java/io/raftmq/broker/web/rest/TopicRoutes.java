@@ -85,7 +85,7 @@ final class TopicRoutes {
                 .with("replicationFactor:int", "The partitions follow in the background; lowering it erases replicas")
                 .with(SETTINGS)
                 .withDryRun(in -> Losses.ofAlteringTopic(
-                        in.admin(), in.topic(), in.values().topicSettings(null)))
+                        in.admin(), in.topic(), in.values().topicChange()))
                 .returns(TopicJson.TOPIC, TopicRoutes::alter);
         api.change("deleteTopic", "DELETE", TOPIC, "Deletes a topic with all its messages")
                 .withDryRun(in -> Losses.ofDeletingTopic(in.admin(), in.topic()))
@@ -162,7 +162,7 @@ final class TopicRoutes {
 
     private static WebResponse create(Input in) {
         String name = in.required("name");
-        TopicSettings settings = in.values().topicSettings(in.values().positive("replicationFactor"));
+        TopicSettings settings = in.values().newTopic(in.values().positive("replicationFactor"));
         int partitions = in.integer("partitions", 1, 10_000, TopicOps.DEFAULT_PARTITIONS);
         return TopicOps.create(in.admin(), name, partitions, settings, in.flag("ifNotExists"))
                 .map(created -> Output.json(201, TopicJson.TOPIC, created))
@@ -171,7 +171,7 @@ final class TopicRoutes {
 
     private static TopicDescription alter(Input in) {
         int partitions = in.integer("partitions", 1, 10_000, 0);
-        TopicSettings settings = in.values().topicSettings(null);
+        TopicSettings settings = in.values().topicChange();
         Integer replicas = in.values().positive("replicationFactor");
         return TopicOps.alter(in.admin(), in.topic(), partitions, settings, replicas);
     }

@@ -30,7 +30,8 @@ public final class GroupJson {
             .with("consumeTimeoutMs", MILLIS.orNull(), GroupSettings::consumeTimeout)
             .with("deadLetterRetentionMs", MILLIS.orNull(), GroupSettings::deadLetterRetention)
             .with("expiredTo", TEXT.orNull(), GroupSettings::expiredTo)
-            .with("paused", BOOL, each -> Boolean.TRUE.equals(each.paused()));
+            .with("paused", BOOL, each -> Boolean.TRUE.equals(each.paused()))
+            .optional("defaults", TEXT, GroupSettings::defaults);
 
     private static final Shape<HiddenRefusal> REFUSAL = new Shape<HiddenRefusal>("Refusal")
             .with("kind", TEXT, HiddenRefusal::kind)

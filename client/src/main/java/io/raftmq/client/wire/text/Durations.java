@@ -43,7 +43,7 @@ public final class Durations {
         }
     }
 
-    /** For a time that may well be months, such as a retention. It refuses {@code 6M}. */
+    /** For the retention of messages that are already stored. It refuses {@code 6M}, which would delete them if months were meant. */
     public static Duration parseLifetime(String text) {
         if (looksLikeMonths(text)) {
             throw minutesOrMonths(text);
@@ -51,9 +51,14 @@ public final class Durations {
         return parse(text);
     }
 
-    static ValueException minutesOrMonths(String text) {
+    public static ValueException minutesOrMonths(String text) {
         return new ValueException(
                 text, "could mean minutes or months; write minutes as m, and months in days, such as 180d");
+    }
+
+    /** The warning for a text that {@link #looksLikeMonths}. */
+    public static String readAsMinutes(String text) {
+        return "'" + text + "' is read as minutes; write m to confirm that, or months in days";
     }
 
     public static boolean looksLikeMonths(String text) {

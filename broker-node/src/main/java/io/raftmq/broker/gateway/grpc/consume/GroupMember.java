@@ -42,7 +42,7 @@ public final class GroupMember implements Client.Role {
         this.client = client;
         this.group = group;
         GroupStart start = new GroupStart(
-                StartFrom.START_LATEST, 0, !client.node().config().rocketMq().grpcStartsAtLatest());
+                StartFrom.START_LATEST, 0, !client.node().defaults().startsAtLatest(group));
         this.consumer = new LeaseConsumer(
                 client,
                 group,

@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.grpc.consume;
 
 import io.raftmq.broker.api.CallFailedException;
+import io.raftmq.broker.config.ChangedDefault;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.lease.Demand;
 import io.raftmq.broker.gateway.common.lease.LeaseConsumer;
@@ -54,7 +55,11 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
     }
 
     private CompletableFuture<Void> receive(int maxMessages, long pausedMs) {
-        Demand demand = terms.demand(member.filterFor(terms), maxMessages, pausedMs, rpc.remainingMs(Long.MAX_VALUE));
+        // A push consumer's threads would process the messages of a message group side by side.
+        boolean onePerGroup = terms.isPush()
+                || rpc.client().node().defaults().keepsFormer(ChangedDefault.MESSAGE_GROUP_BATCHES, terms.group());
+        Demand demand = terms.demand(
+                member.filterFor(terms), maxMessages, onePerGroup, pausedMs, rpc.remainingMs(Long.MAX_VALUE));
         Receive receive = member.consumer().receive(demand, rpc::isOpen, rpc.memory());
         if (!terms.isPush() && rpc.client().isJava()) {
             member.consumer().countTurn(terms.topic().getName());

@@ -81,14 +81,14 @@ record ReceiveTerms(
         return (int) ms;
     }
 
-    /** A push consumer's threads would process the messages of a message group side by side, so it gets one at a time. */
-    Demand demand(String currentFilter, int maxMessages, long pausedMs, long deadlineMs) {
+    /** @param onePerGroup whether the response may hold only one message of each message group */
+    Demand demand(String currentFilter, int maxMessages, boolean onePerGroup, long pausedMs, long deadlineMs) {
         long leftMs = Math.max(0, waitMs - pausedMs);
         long overtimeMs = Math.max(0, Math.min(MAX_OVERTIME_MS, deadlineMs - MARGIN_MS - leftMs));
         return new Demand(
                 Map.of(topic.getName(), currentFilter),
                 maxMessages,
-                isPush() ? 1 : batchSize,
+                onePerGroup ? 1 : batchSize,
                 isPush() ? Demand.RENEWED : invisibleMs,
                 leftMs,
                 Math.min(MAX_GRACE_MS, overtimeMs),

@@ -129,7 +129,11 @@ final class SendHandler {
         SystemProperties system = message.getSystemProperties();
         long asked = ProtoTimes.millis(system.getOrphanedTransactionRecoveryDuration());
         return CheckTerms.of(
-                topic.name(), asked > 0 ? asked : settings.firstCheck().toMillis(), settings.checkInterval());
+                topic.name(),
+                asked > 0
+                        ? asked
+                        : client.node().defaults().firstCheck(settings).toMillis(),
+                settings.checkInterval());
     }
 
     /** The result completes on the thread that stored the batch, which also writes the response. */

@@ -39,13 +39,14 @@ public final class SendHandlers {
 
     public static void register(Methods methods, GatewayServices node) {
         MessageSender sender = new MessageSender(node);
-        SendHandler sends = new SendHandler(node, sender, SendSettings.of(node.config()));
+        SendSettings settings = SendSettings.of(node.config());
+        SendHandler sends = new SendHandler(node, sender, settings);
         methods.unary("SendMessage", SendMessageRequest.parser(), sends::handle);
         methods.unary("RecallMessage", RecallMessageRequest.parser(), SendHandlers::recall);
         methods.unary(
                 "EndTransaction",
                 EndTransactionRequest.parser(),
-                (rpc, request) -> endTransaction(sender, rpc, request).whenComplete((done, thrown) -> {
+                (rpc, request) -> endTransaction(sender, settings, rpc, request).whenComplete((done, thrown) -> {
                     // No application sees what becomes of its checker's answer.
                     if (thrown != null
                             && request.getSource() == TransactionSource.SOURCE_SERVER_CHECK
@@ -89,7 +90,7 @@ public final class SendHandlers {
     }
 
     private static CompletableFuture<StatusOnly> endTransaction(
-            MessageSender sender, Rpc rpc, EndTransactionRequest request) {
+            MessageSender sender, SendSettings settings, Rpc rpc, EndTransactionRequest request) {
         String name = Names.topic(request.getTopic());
         return Topics.sentTo(rpc.client(), name).thenCompose(topic -> {
             Handle handle =
@@ -106,6 +107,7 @@ public final class SendHandlers {
                     .setId(handle.position())
                     .setDecision(decision)
                     .setCheck((int) handle.token())
+                    .setDefaultFirstCheckMs(settings.defaultFirstCheckMs())
                     .build();
             Client client = rpc.client();
             return sender.resolve(

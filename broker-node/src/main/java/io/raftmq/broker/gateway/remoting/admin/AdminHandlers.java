@@ -13,7 +13,7 @@ public final class AdminHandlers {
         new BrokerHandlers(context, traffic).register(table);
         new TopicListHandlers(context, catalog).register(table);
         new TopicChangeHandlers(context, catalog).register(table);
-        new GroupConfigHandlers(catalog).register(table);
+        new GroupConfigHandlers(catalog, context.node()).register(table);
         new ProgressHandlers(context, catalog, traffic).register(table);
         new ResetHandler(context, catalog).register(table);
         new ConnectionHandlers(context).register(table);

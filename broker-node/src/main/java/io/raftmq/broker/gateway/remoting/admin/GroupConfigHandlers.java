@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.common.FanOut;
+import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
@@ -31,9 +32,11 @@ final class GroupConfigHandlers {
     private static final int MAX_RECHECKS = 200;
 
     private final Catalog catalog;
+    private final GatewayServices node;
 
-    GroupConfigHandlers(Catalog catalog) {
+    GroupConfigHandlers(Catalog catalog, GatewayServices node) {
         this.catalog = catalog;
+        this.node = node;
     }
 
     void register(CommandTable table) {
@@ -62,7 +65,8 @@ final class GroupConfigHandlers {
     /** Reads all configurations before it applies one. */
     private CompletableFuture<Command> declare(Exchange exchange, List<JsonNode> configs) {
         List<AlterGroupRequest> changes = configs.stream()
-                .map(config -> GroupDeclaration.read(config, exchange.image()))
+                .map(config ->
+                        GroupDeclaration.read(GroupDeclaration.withDefaults(config, node.defaults()), exchange.image()))
                 .toList();
         return FanOut.each(
                         changes,

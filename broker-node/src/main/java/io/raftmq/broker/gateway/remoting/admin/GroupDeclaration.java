@@ -2,6 +2,8 @@ package io.raftmq.broker.gateway.remoting.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftmq.broker.config.ChangedDefault;
+import io.raftmq.broker.config.ReleaseDefaults;
 import io.raftmq.broker.gateway.common.RetryLimits;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
@@ -20,6 +22,16 @@ public final class GroupDeclaration {
     private static final int MAX_RETRIES = io.raftmq.meta.model.GroupSettings.MOST_ATTEMPTS - 1;
 
     private GroupDeclaration() {}
+
+    /** mqadmin disables broadcasting unless it is told otherwise, which scripts for 0.2.0 did not need to do. */
+    static JsonNode withDefaults(JsonNode config, ReleaseDefaults defaults) {
+        return config instanceof ObjectNode fields
+                        && defaults.keepsFormer(
+                                ChangedDefault.BROADCAST_FLAG,
+                                config.path("groupName").asText(""))
+                ? fields.deepCopy().put("consumeBroadcastEnable", true)
+                : config;
+    }
 
     /** Refuses what cannot be honoured. It stores only settings: the first consumer chooses the protocol. */
     static AlterGroupRequest read(JsonNode config, MetadataImage image) {

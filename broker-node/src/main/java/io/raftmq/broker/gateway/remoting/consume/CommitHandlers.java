@@ -129,7 +129,7 @@ final class CommitHandlers {
         boolean retries = member != null && SystemTopic.RETRY.matches(topic.name());
         boolean byTime = !retries && from.equals("CONSUME_FROM_TIMESTAMP");
         if (exchange.request().text("setZeroIfNotFound", "").equals("false")
-                || (byTime && context.settings().grpcStartsAtLatest())) {
+                || (byTime && context.node().defaults().startsAtLatest(group))) {
             throw noOffset();
         }
         // A push consumer would ask for the end next, and miss what has arrived since it started.

@@ -4,6 +4,7 @@ import io.raftmq.broker.api.InflatedBodies;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
@@ -15,6 +16,7 @@ import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.TopicSettings;
+import io.raftmq.meta.model.RetentionTimes;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
 import java.util.Map;
@@ -35,6 +37,11 @@ public final class Topics {
     private static final int CATCH_UP_BACKOFF_MS = 100;
 
     private final Map<String, CompletableFuture<?>> creating = new ConcurrentHashMap<>();
+    private final GatewayServices node;
+
+    public Topics(GatewayServices node) {
+        this.node = node;
+    }
 
     /** The largest body that the topic can take. */
     public static int maxBodyBytes(Topic topic) {
@@ -70,7 +77,7 @@ public final class Topics {
             return require(exchange, clientName);
         }
         CreateTopicRequest request = ofGroup
-                ? groupTopic(name)
+                ? groupTopic(name, node)
                 : CreateTopicRequest.newBuilder()
                         .setName(name)
                         .setPartitions(implicit ? 1 : Math.max(1, Math.min(queues, AUTO_CREATE_QUEUES)))
@@ -79,12 +86,16 @@ public final class Topics {
         return exchange.onLoop(create(exchange, request)).thenCompose(created -> require(exchange, clientName));
     }
 
-    /** Creates a group's retry or dead-letter topic. The latter ignores the default retention of topics, since the group has its own. */
-    public static CreateTopicRequest groupTopic(String name) {
+    /** Creates a group's retry or dead-letter topic. */
+    public static CreateTopicRequest groupTopic(String name, GatewayServices node) {
         TopicSettings.Builder settings =
                 TopicSettings.newBuilder().setMaxMessageBytes(TopicConfig.LARGEST_MAX_MESSAGE_BYTES);
         if (SystemTopic.DEAD.matches(name)) {
-            settings.setRetentionMs(TopicConfig.DEFAULT_RETENTION_MS).setRetentionBytes(TopicConfig.UNLIMITED);
+            long retentionMs = RetentionTimes.ofNewDeadLetterTopic(
+                    node.api().image(),
+                    SystemTopic.DEAD.group(name),
+                    node.config().topicDefaults().retentionMs());
+            settings.setRetentionMs(retentionMs).setRetentionBytes(TopicConfig.UNLIMITED);
         }
         return CreateTopicRequest.newBuilder()
                 .setName(name)

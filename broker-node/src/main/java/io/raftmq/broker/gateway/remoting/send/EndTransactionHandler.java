@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.send;
 
+import io.raftmq.broker.config.SendSettings;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.MessageSender;
 import io.raftmq.broker.gateway.common.Resolution;
@@ -35,11 +36,13 @@ final class EndTransactionHandler implements CommandHandler {
     private static final int MAX_WARNINGS_PER_SECOND = 20;
 
     private final MessageSender sender;
+    private final SendSettings settings;
     private long secondStartNanos = System.nanoTime();
     private int warnings;
 
-    EndTransactionHandler(MessageSender sender) {
+    EndTransactionHandler(MessageSender sender, SendSettings settings) {
         this.sender = sender;
+        this.settings = settings;
     }
 
     @Override
@@ -52,6 +55,7 @@ final class EndTransactionHandler implements CommandHandler {
                 .setId(HalfMessages.heldId(id, stateOffset))
                 .setDecision(decision(request.integer("commitOrRollback")))
                 .setCheck(request.isTrue("fromTransactionCheck") ? HalfMessages.check(id, stateOffset) : 0)
+                .setDefaultFirstCheckMs(settings.defaultFirstCheckMs())
                 .build();
         return topic(exchange, id)
                 .thenCompose(topic -> {

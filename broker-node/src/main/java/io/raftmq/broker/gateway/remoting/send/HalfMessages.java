@@ -6,6 +6,7 @@ import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.ids.OffsetId;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Maps RocketMQ's transactional messages to native transactions. */
@@ -27,7 +28,7 @@ final class HalfMessages {
      * The terms of a half message; null for any other. A committed message keeps its transaction's properties, so one that a
      * producer of another group sends on looks like a half message, although nobody will commit it.
      */
-    static @Nullable TransactionTerms terms(SendHeader header, Duration firstCheck, Duration checkInterval) {
+    static @Nullable TransactionTerms terms(SendHeader header, Supplier<Duration> firstCheck, Duration checkInterval) {
         boolean marked = Boolean.parseBoolean(header.properties().get(MessageFields.TRANSACTION))
                 || (header.sysFlag() & TRANSACTION_BITS) == PREPARED;
         if (!marked
@@ -36,7 +37,8 @@ final class HalfMessages {
                 || !header.producerGroup().equals(header.properties().get(PRODUCER_GROUP))) {
             return null;
         }
-        long firstCheckMs = firstCheckMs(header.properties().get(IMMUNITY), firstCheck.toMillis());
+        long firstCheckMs =
+                firstCheckMs(header.properties().get(IMMUNITY), firstCheck.get().toMillis());
         return CheckTerms.of(header.producerGroup(), firstCheckMs, checkInterval);
     }
 

@@ -118,7 +118,8 @@ final class SendHandler implements CommandHandler {
         boolean anyQueue = header.queueId() < 0
                 || (header.queueId() >= topic.partitions() && SystemTopic.groupOf(header.topic()) != null);
         int partition = anyQueue ? ThreadLocalRandom.current().nextInt(topic.writeQueues()) : header.queueId();
-        TransactionTerms terms = HalfMessages.terms(header, settings.firstCheck(), settings.checkInterval());
+        TransactionTerms terms = HalfMessages.terms(
+                header, () -> context.node().defaults().firstCheck(settings), settings.checkInterval());
         Send send = new Send(
                 topic,
                 partition,

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.send;
 
+import io.raftmq.broker.config.SendSettings;
 import io.raftmq.broker.gateway.common.DueChecks;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
@@ -21,7 +22,10 @@ public final class SendHandlers {
         table.register(SendHeader.SEND_MESSAGE_V2, send);
         table.register(SendHeader.SEND_BATCH_MESSAGE, send);
         table.register(SendBackHandler.CODE, new SendBackHandler(context));
-        table.register(EndTransactionHandler.CODE, new EndTransactionHandler(context.sender()));
+        table.register(
+                EndTransactionHandler.CODE,
+                new EndTransactionHandler(
+                        context.sender(), SendSettings.of(context.node().config())));
         table.register(RecallHandler.CODE, new RecallHandler(context.topics()));
         ReplyHandler reply = new ReplyHandler(context);
         table.register(ReplyHandler.SEND_REPLY_MESSAGE, reply);

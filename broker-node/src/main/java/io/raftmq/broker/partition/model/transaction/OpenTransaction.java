@@ -30,6 +30,11 @@ public record OpenTransaction(
         return new OpenTransaction(id, group, storedAtMs, schedule, asked, nowMs + schedule.pauseAfter(asked), owner);
     }
 
+    /** Whether the latest check was made less than one check interval after the send. */
+    public boolean wasCheckedEarly() {
+        return checks > 0 && nextCheckMs - schedule.pauseAfter(checks) < storedAtMs + schedule.intervalMs();
+    }
+
     public OpenTransaction expiringAt(long timeMs) {
         CheckSchedule longer = new CheckSchedule(
                 schedule.firstMs(), schedule.intervalMs(), schedule.maxIntervalMs(), timeMs - storedAtMs);

@@ -8,6 +8,8 @@ import static io.raftmq.broker.web.console.view.Cell.label;
 import static io.raftmq.broker.web.console.view.Cell.text;
 import static io.raftmq.broker.web.console.view.Cell.time;
 
+import io.raftmq.broker.config.ChangedDefault;
+import io.raftmq.broker.config.ReleaseDefaults;
 import io.raftmq.broker.monitor.stats.ClusterStats;
 import io.raftmq.broker.monitor.stats.GroupProgress;
 import io.raftmq.broker.monitor.stats.GroupStats;
@@ -42,6 +44,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,10 +56,10 @@ public final class DeadLetterPages {
 
     private DeadLetterPages() {}
 
-    public static void addTo(Site site) {
+    public static void addTo(Site site, Supplier<ReleaseDefaults> defaults) {
         site.figures("/dead-letters", (request, cluster) -> summary(cluster));
         site.page("/dead-letters/{group}", Need.READ_BODIES, request -> list(request, site.snapshot()));
-        site.download("/dead-letters/{group}/export", DeadLetterPages::export);
+        site.download("/dead-letters/{group}/export", request -> export(request, defaults.get()));
     }
 
     static String link(GroupStats group) {
@@ -190,10 +193,11 @@ public final class DeadLetterPages {
     }
 
     /** Refuses a selection that is too large, since a file that is cut short would look complete. */
-    private static WebResponse export(WebRequest request) {
+    private static WebResponse export(WebRequest request, ReleaseDefaults defaults) {
         String group = request.path("group");
         DeadLetterFilter filter = DeadLetterActions.filter(request, request.query());
-        StringBuilder csv = new StringBuilder(Csv.START
+        String start = defaults.keepsFormer(ChangedDefault.CSV_BYTE_ORDER_MARK, group) ? "" : Csv.START;
+        StringBuilder csv = new StringBuilder(start
                 + Csv.row(List.of(
                         "id",
                         "topic",

@@ -40,6 +40,7 @@ public final class GroupActions {
     private static final Field TARGET =
             Field.subject("target", "field.newGroup").as(Field.Input.LINE);
     private static final Field RETENTION = Field.line("dead-letter-retention", "group.deadLetterRetention", "3d");
+    private static final Field DEFAULTS = Field.line("defaults", "group.defaults", "cluster");
 
     private static final Action ALTER = new Action(
                     "group-alter", "action.settings", "action.alterGroupHelp", "group alter", GroupActions::alter)
@@ -50,7 +51,8 @@ public final class GroupActions {
                     Field.select("when-exhausted", "group.whenExhausted", "DEAD_LETTER", "BLOCK"),
                     Field.line("consume-timeout", "group.consumeTimeout", "15m"),
                     RETENTION,
-                    Field.select("expired-to", "group.expiredTo", "NOWHERE", "DEAD_LETTER"))
+                    Field.select("expired-to", "group.expiredTo", "NOWHERE", "DEAD_LETTER"),
+                    DEFAULTS)
             .deleting("group", GroupActions::expiringLetters);
 
     /** For groups that commit offsets, whose clients retry by themselves. */
@@ -60,7 +62,7 @@ public final class GroupActions {
                     "action.groupRetentionHelp",
                     "group alter",
                     GroupActions::alter)
-            .with(GROUP, RETENTION)
+            .with(GROUP, RETENTION, DEFAULTS)
             .deleting("group", GroupActions::expiringLetters);
 
     static final Action PAUSE = new Action(
@@ -126,8 +128,15 @@ public final class GroupActions {
         String group = described.group();
         GroupSettings now = described.settings();
         Function<@Nullable Duration, String> duration = value -> value == null ? "" : Durations.format(value);
+        String defaults = Objects.toString(now.defaults(), "");
         if (!GroupPages.isRetriedByBroker(described)) {
-            return ALTER_RETENTION.button("group", group, RETENTION.name(), duration.apply(now.deadLetterRetention()));
+            return ALTER_RETENTION.button(
+                    "group",
+                    group,
+                    RETENTION.name(),
+                    duration.apply(now.deadLetterRetention()),
+                    DEFAULTS.name(),
+                    defaults);
         }
         return ALTER.button(
                 "group",
@@ -143,7 +152,9 @@ public final class GroupActions {
                 "dead-letter-retention",
                 duration.apply(now.deadLetterRetention()),
                 "expired-to",
-                Objects.toString(now.expiredTo(), ""));
+                Objects.toString(now.expiredTo(), ""),
+                DEFAULTS.name(),
+                defaults);
     }
 
     private static Outcome alter(WebRequest request, Params form) {

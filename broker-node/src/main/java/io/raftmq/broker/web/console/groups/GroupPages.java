@@ -279,6 +279,9 @@ public final class GroupPages {
     private static Block settings(GroupStats group, GroupDescription described) {
         GroupSettings settings = described.settings();
         Block.Facts facts = Block.Facts.titled("settings", "col.settings").and("col.mode", mode(group));
+        if (settings.defaults() != null) {
+            facts.and("group.defaults", text(settings.defaults()));
+        }
         if (!isRetriedByBroker(described)) {
             facts.and("group.retries", label("group.retriedByClients"));
             return described.mode() == GroupDescription.Mode.BROADCAST

@@ -96,7 +96,7 @@ public final class MessageActions {
                 .tag(form.optional("tag").orElse(null))
                 .messageGroup(form.optional("message-group").orElse(null));
         form.optional("key").ifPresent(message::key);
-        form.optional("delay", Durations::parseLifetime).ifPresent(message::delay);
+        form.optional("delay", Durations::parse).ifPresent(message::delay);
         Optional.ofNullable(Inputs.integer(form, "partition")).ifPresent(message::partition);
         properties(form).forEach(property -> {
             int equals = property.indexOf('=');

@@ -2,6 +2,7 @@ package io.raftmq.broker.web.console.site;
 
 import static io.raftmq.broker.web.console.view.Cell.label;
 
+import io.raftmq.broker.web.AdminParams;
 import io.raftmq.broker.web.console.view.Block;
 import io.raftmq.broker.web.console.view.Cell;
 import io.raftmq.broker.web.console.view.Field;
@@ -62,7 +63,9 @@ record ActionRoutes(Site site, Action action) {
                     return Site.failed(request, form(request, form, List.of(unconfirmed(form, review)), review), 400);
                 }
             }
-            outcome = action.effect.apply(request, form);
+            outcome = action.effect
+                    .apply(request, form)
+                    .withWarnings(AdminParams.ofForm(form).monthWarnings());
         } catch (Exception e) {
             HttpError error = HttpError.of(e);
             return Site.failed(request, form(request, form, List.of(Site.notice(error))), error.status());

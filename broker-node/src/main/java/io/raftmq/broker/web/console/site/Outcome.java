@@ -5,6 +5,7 @@ import io.raftmq.broker.web.console.view.Cell;
 import io.raftmq.broker.web.console.view.Tone;
 import io.raftmq.client.ops.Warned;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What an action did.
@@ -18,9 +19,13 @@ public record Outcome(Cell message, String next, List<Block> results, String rep
     }
 
     public static Outcome of(Warned<?> result, Cell message, String next) {
-        List<Block> notices = result.warnings().stream()
-                .<Block>map(warning -> new Block.Notice(Tone.WARN, Cell.text(warning), Cell.NONE))
-                .toList();
-        return new Outcome(message, next, notices, "");
+        return new Outcome(message, next).withWarnings(result.warnings());
+    }
+
+    Outcome withWarnings(List<String> warnings) {
+        Stream<Block> notices =
+                warnings.stream().map(warning -> new Block.Notice(Tone.WARN, Cell.text(warning), Cell.NONE));
+        return new Outcome(
+                message, next, Stream.concat(notices, results.stream()).toList(), repeat);
     }
 }

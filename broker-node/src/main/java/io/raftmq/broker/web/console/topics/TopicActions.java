@@ -48,7 +48,7 @@ public final class TopicActions {
     static final Action CREATE = new Action(
                     "topic-create", "action.createTopic", "action.createTopicHelp", "topic create", (request, form) -> {
                         int partitions = form.integer("partitions", 1, 10_000, TopicOps.DEFAULT_PARTITIONS);
-                        TopicSettings settings = AdminParams.ofForm(form).topicSettings(replicas(form));
+                        TopicSettings settings = AdminParams.ofForm(form).newTopic(replicas(form));
                         TopicOps.create(request.admin(), form.text("topic"), partitions, settings, false);
                         return new Outcome(label("done.created", form.text("topic")), Links.topic(form.text("topic")));
                     })
@@ -58,7 +58,7 @@ public final class TopicActions {
     static final Action ALTER = new Action(
                     "topic-alter", "action.settings", "action.alterTopicHelp", "topic alter", (request, form) -> {
                         int partitions = form.integer("partitions", 1, 10_000, 0);
-                        TopicSettings settings = AdminParams.ofForm(form).topicSettings(null);
+                        TopicSettings settings = AdminParams.ofForm(form).topicChange();
                         TopicOps.alter(request.admin(), form.text("topic"), partitions, settings, replicas(form));
                         return new Outcome(label("done.saved"), Links.topic(form.text("topic")));
                     })
@@ -69,7 +69,7 @@ public final class TopicActions {
                     (request, form) -> Losses.ofAlteringTopic(
                             request.admin(),
                             form.text("topic"),
-                            AdminParams.ofForm(form).topicSettings(null)))
+                            AdminParams.ofForm(form).topicChange()))
             .confirmingIf("topic", TopicActions::erasure);
 
     static final Action DELETE = new Action(

@@ -29,7 +29,8 @@ class ReceiveTermsTest {
 
         ReceiveTerms terms = ReceiveTerms.of(request.build(), 60_000, 4);
         assertThat(Stream.of(3_000L, 13_000L, Long.MAX_VALUE)
-                        .map(deadline -> terms.demand("*", 1, 0, deadline).overtimeMs()))
+                        .map(deadline ->
+                                terms.demand("*", 1, false, 0, deadline).overtimeMs()))
                 .containsExactly(0L, 9_500L, 20_000L);
     }
 

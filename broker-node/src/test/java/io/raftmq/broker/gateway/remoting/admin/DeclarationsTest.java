@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.client.wire.proto.TopicSettings;
 import io.raftmq.meta.model.MetadataImage;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,5 +92,17 @@ class DeclarationsTest {
         assertThatThrownBy(() -> TopicDeclaration.read(on, 1, 3)).hasMessageContaining("feature level 4");
         assertThatThrownBy(() -> TopicDeclaration.read(config("'attributes':'+dedupe.retries=yes'"), 1, 4))
                 .hasMessageContaining("true or false");
+    }
+
+    @Test
+    void theDefaultsOfTheSecondReleaseLeaveBroadcastingOn() throws Exception {
+        for (String release : List.of("0.2.0", "0.3.0")) {
+            LiveSettings node = new LiveSettings(
+                    BrokerConfig.of(Map.of("node.id", "1", "data.dir", "data", "defaults.release", release), Map.of()));
+            JsonNode declared = GroupDeclaration.withDefaults(
+                    config("'consumeBroadcastEnable':false"), node.defaults(MetadataImage.EMPTY));
+            assertThat(GroupDeclaration.settings(declared, 5).getBroadcastDisabled())
+                    .isEqualTo(release.equals("0.3.0"));
+        }
     }
 }

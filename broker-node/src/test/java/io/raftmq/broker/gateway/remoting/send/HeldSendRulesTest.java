@@ -131,7 +131,7 @@ class HeldSendRulesTest {
                         "orders",
                         0,
                         Map.of("TRAN_MSG", "true", "PGROUP", "shop", "CHECK_IMMUNITY_TIME_IN_SECONDS", immunity)),
-                Duration.ofSeconds(30),
+                () -> Duration.ofSeconds(30),
                 Duration.ofSeconds(30));
     }
 

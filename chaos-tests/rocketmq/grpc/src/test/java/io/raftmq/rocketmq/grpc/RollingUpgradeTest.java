@@ -16,6 +16,7 @@ import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.rocketmq.Broker;
+import io.raftmq.rocketmq.grpc.UpgradePrograms.NewGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -38,8 +39,8 @@ class RollingUpgradeTest {
     private static final ClusterSettings NEW_LEVEL =
             new ClusterSettings(ReleaseBuild.CURRENT_FEATURE_LEVEL, null, null);
 
-    /** Twice the number of Raft groups: the partitions, the classic group's retry topic and the metadata. */
-    private static final int STATE_CHECKS = 2 * (PARTITIONS + 2);
+    /** Twice the number of Raft groups: the partitions, the classic group's retry topic, two programs' topics and the metadata. */
+    private static final int STATE_CHECKS = 2 * (PARTITIONS + 4);
 
     /** A full drain waits up to 30 s at each node for the gRPC client's route poll. RollingRestartTest covers that. */
     private static final String SHORT_DRAIN = "rocketmq.drain-time=2s";
@@ -53,7 +54,8 @@ class RollingUpgradeTest {
         try (Broker broker =
                         Broker.startRelease(released, "upgrade", nodes.size(), "state.check.interval=1s", SHORT_DRAIN);
                 RaftMqClient client = RaftMqClient.connect(broker.bootstrap());
-                UpgradeTraffic traffic = new UpgradeTraffic()) {
+                UpgradeTraffic traffic = new UpgradeTraffic();
+                UpgradePrograms programs = new UpgradePrograms(broker, client)) {
             Admin admin = client.admin();
             await(
                     "the release's feature level",
@@ -62,6 +64,8 @@ class RollingUpgradeTest {
             for (String group : List.of("native", "grpc")) {
                 admin.alterGroup(group, GroupSettings.unchanged().withRetry(RetryPolicy.fixed(Duration.ofMillis(500))));
             }
+            NewGroup expected = NewGroup.of(ReleaseBuild.VERSION);
+            assertThat(programs.newGrpcGroup("released", 1)).isEqualTo(expected);
             traffic.start(broker, released.resolve("target/lib"));
             traffic.awaitProgress();
 
@@ -73,6 +77,9 @@ class RollingUpgradeTest {
                                 refused -> assertThat(refused.code()).isEqualTo(FailureCode.FEATURE_LEVEL));
                 broker.cluster("restart", "" + node);
                 lead(admin, node);
+                if (node == nodes.get(0)) {
+                    assertThat(programs.newGrpcGroup("mixed", node)).isEqualTo(expected);
+                }
                 traffic.awaitProgress();
                 checkState(broker);
             }
@@ -82,6 +89,8 @@ class RollingUpgradeTest {
             traffic.awaitProgress();
             traffic.drain();
             checkState(broker);
+            assertThat(programs.newGrpcGroup("upgraded", 1)).isEqualTo(expected);
+            programs.commitSlowly("payments");
             assertThat(broker.logs().lines())
                     .noneMatch(line -> line.contains("state mismatch") || line.contains("quarantine"));
         }

@@ -1,0 +1,54 @@
+package io.raftmq.broker.config;
+
+import io.raftmq.meta.model.Release;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The defaults that differ between releases in a way that programs can depend on. A release that lacked the feature has the newest
+ * default, since none of its programs can use it.
+ */
+public enum ChangedDefault {
+    GROUP_START(
+            Release.V0_2_0,
+            Release.V0_3_0,
+            Setting.ROCKETMQ_GROUP_START,
+            "latest",
+            "a new gRPC group, or a classic one with a start time, also reads the earlier messages of a young topic"),
+    FIRST_CHECK(
+            Release.V0_2_0,
+            Release.V0_3_0,
+            Setting.ROCKETMQ_TRANSACTION_FIRST_CHECK,
+            "30s",
+            "a RocketMQ producer's first transaction check comes after 6 s instead of 30 s"),
+    MESSAGE_GROUP_BATCHES(
+            Release.V0_2_0,
+            Release.V0_3_0,
+            "a gRPC simple consumer can get several messages of one message group in a receive"),
+    BROADCAST_FLAG(
+            Release.V0_2_0, Release.V0_3_0, "mqadmin updateSubGroup disables broadcasting unless it has -d true"),
+    CSV_BYTE_ORDER_MARK(
+            Release.V0_2_0, Release.V0_3_0, "the console's dead letter export begins with a byte order mark");
+
+    private final Release introducedIn;
+    private final Release changedIn;
+    final @Nullable Setting setting;
+    final String formerValue;
+    final String change;
+
+    ChangedDefault(Release introducedIn, Release changedIn, String change) {
+        this(introducedIn, changedIn, null, "", change);
+    }
+
+    ChangedDefault(
+            Release introducedIn, Release changedIn, @Nullable Setting setting, String formerValue, String change) {
+        this.introducedIn = introducedIn;
+        this.changedIn = changedIn;
+        this.setting = setting;
+        this.formerValue = formerValue;
+        this.change = change;
+    }
+
+    boolean isFormerIn(Release release) {
+        return release.compareTo(introducedIn) >= 0 && release.compareTo(changedIn) < 0;
+    }
+}
