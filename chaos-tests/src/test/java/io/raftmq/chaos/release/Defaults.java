@@ -27,7 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.Yaml;
@@ -37,8 +36,8 @@ import picocli.CommandLine;
 final class Defaults {
     static final Path PINNED = Path.of("src/test/releases/defaults.txt");
 
-    /** These depend on the process or the build. */
-    private static final Set<String> VARYING = Set.of("ClientOptions.clientId", "chart.image.tag");
+    /** These depend on the host, the environment or the build. */
+    private static final String VARYING = ".*(clientId|bornHost|image.tag|--temp-dir|--s3-region|--bootstrap|--tls)";
 
     private final Map<String, String> values = new TreeMap<>();
 
@@ -88,7 +87,7 @@ final class Defaults {
         for (Release release : Release.released()) {
             defaults.addKept(release.name());
         }
-        defaults.values.keySet().removeAll(VARYING);
+        defaults.values.keySet().removeIf(name -> name.matches(VARYING));
         return defaults.values;
     }
 

@@ -1,7 +1,7 @@
 package io.raftmq.meta.model;
 
 /**
- * A node setting that takes precedence over the nodes' own configuration. The metadata does not interpret it.
+ * A node setting that takes precedence over the nodes' own configuration. The metadata does not check it.
  *
  * @param node the node it is for, or {@link #ALL_NODES}
  */

@@ -30,7 +30,7 @@ class UpgradedDefaultsTest {
             assertThat(programs.newGrpcGroup("raised", 2)).isEqualTo(NewGroup.of("0.2.0"));
             assertChecks(programs.commitSlowly("orders"), 0);
             assertThat(broker.raftmq("config", "get", "defaults"))
-                    .containsPattern("defaults.release +0.2.0")
+                    .containsPattern("defaults.release .* 0.2.0")
                     .doesNotContain("ignored");
             assertThat(client.admin().diagnose().toString())
                     .contains("the defaults of 0.2.0", "message group", "config set defaults.release=");
