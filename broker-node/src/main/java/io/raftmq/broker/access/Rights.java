@@ -1,20 +1,20 @@
 package io.raftmq.broker.access;
 
+import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.SystemTopic;
-import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.NameSet;
 import io.raftmq.meta.model.User;
-import java.util.Optional;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
- * What somebody may do, as of one state of the users. Immutable.
+ * What somebody may do, as of one state of the metadata. Immutable.
  *
  * @param isNode whether he holds the cluster's key
  * @param isAdministrator whether he may do everything that is not between nodes alone
  * @param isObserver whether the user may make every request that only returns figures and names
- * @param registered finds a consumer group by its name
+ * @param image tells which topics the copies in a retry or dead-letter topic are from
  */
 public record Rights(
         String user,
@@ -24,13 +24,10 @@ public record Rights(
         NameSet send,
         NameSet receive,
         NameSet groups,
-        Function<String, Optional<ConsumerGroup>> registered) {
-
-    /** RocketMQ clients with tracing on send to it, whatever else they do. */
-    private static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
+        MetadataImage image) {
 
     static Rights ofNode(String name) {
-        return new Rights(name, true, true, false, NameSet.NONE, NameSet.NONE, NameSet.NONE, group -> Optional.empty());
+        return new Rights(name, true, true, false, NameSet.NONE, NameSet.NONE, NameSet.NONE, MetadataImage.EMPTY);
     }
 
     static Rights of(User user, MetadataImage image) {
@@ -42,15 +39,34 @@ public record Rights(
                 user.send(),
                 user.receive(),
                 user.groups(),
-                image::group);
+                image);
     }
 
     public boolean maySendTo(String topic) {
-        return isAdministrator || send.contains(topic, isOfOwnGroup(topic) || topic.equals(TRACE_TOPIC));
+        return isAdministrator || send.contains(topic, isOfOwnGroup(topic) || topic.equals(CopyAccess.TRACE_TOPIC));
     }
 
+    /** Whether the user may subscribe to the topic and use its offsets. A group's members need that for its retry topic, whatever it holds. */
     public boolean mayReceiveFrom(String topic) {
-        return isAdministrator || receive.contains(topic, isOfOwnGroup(topic) && mayReadOriginals(topic));
+        return (SystemTopic.RETRY.matches(topic) && isOfOwnGroup(topic) && receive.contains(topic, true))
+                || mayRead(topic);
+    }
+
+    /** Whether the user may see every message in the topic. See {@link CopyAccess}. */
+    public boolean mayRead(String topic) {
+        return isAdministrator
+                || (CopyAccess.holdsCopies(topic)
+                        ? CopyAccess.hidden(this, topic).isEmpty()
+                        : receive.contains(topic));
+    }
+
+    /** The copies that a group's member must not get from its retry topic, if it may not read all of them. */
+    public Predicate<MessageRecord> withheldFrom(String retryTopic) {
+        Set<String> hidden = CopyAccess.hidden(this, retryTopic);
+        return copy -> {
+            String origin = DeniedOrigins.claimedBy(copy);
+            return hidden.contains(origin) || !receive.contains(origin, true);
+        };
     }
 
     /** An exception for a group's dead-letter topic also covers the dead letters that stay in their original topics. */
@@ -58,18 +74,7 @@ public record Rights(
         return !isAdministrator && !receive.contains(SystemTopic.DEAD.of(group), true);
     }
 
-    /** A node copies other protocols' dead letters to a group's dead-letter topic, which must not open them to more users. */
-    private boolean mayReadOriginals(String topic) {
-        return !SystemTopic.DEAD.matches(topic)
-                || registered
-                        .apply(SystemTopic.DEAD.group(topic))
-                        .filter(group -> !group.classic() || group.takenOver())
-                        .stream()
-                        .flatMap(group -> group.deadLetterTopics().stream())
-                        .allMatch(original -> receive.contains(original, isOfOwnGroup(original)));
-    }
-
-    private boolean isOfOwnGroup(String topic) {
+    boolean isOfOwnGroup(String topic) {
         String group = SystemTopic.groupOf(topic);
         return group != null && SystemTopic.holdsCopies(topic) && groups.contains(group);
     }

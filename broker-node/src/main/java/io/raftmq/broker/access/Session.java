@@ -2,8 +2,6 @@ package io.raftmq.broker.access;
 
 import io.raftmq.client.wire.scram.ServerSide;
 import io.raftmq.meta.model.MetadataImage;
-import io.raftmq.meta.model.PersistentMap;
-import io.raftmq.meta.model.User;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +17,8 @@ public final class Session {
     private @Nullable ServerSide login;
     private volatile @Nullable Principal principal;
 
-    /** The users of which {@link #rights} tells. */
-    private @Nullable PersistentMap<String, User> seen;
+    /** The metadata that {@link #rights} was computed from. */
+    private @Nullable MetadataImage seen;
 
     private @Nullable Rights rights;
     private long sendsTo;
@@ -75,10 +73,11 @@ public final class Session {
     }
 
     /** What whoever logged in may do now; null if nobody did, or if he is not known any more. */
+    @SuppressWarnings("ReferenceEquality") // an image is immutable, and too large to compare
     public @Nullable Rights rights(MetadataImage image) {
-        if (seen != image.users()) {
+        if (seen != image) {
             Principal who = principal;
-            seen = image.users();
+            seen = image;
             rights = who == null ? null : who.in(image);
             sendsTo = 0;
             receivesFrom = 0;

@@ -130,13 +130,14 @@ final class ApiRules {
     private static void reading() {
         rule(ApiKey.FETCH, (q, asked) -> {
             asked.toRead(q.getTopicUid(), q.getDeadLettersOf());
+            asked.toSeeMessagesOf(q.getTopicUid());
             if (q.hasFence()) {
                 asked.toBe(q.getFence().getGroup());
             }
         });
         rule(ApiKey.LIST_OFFSETS, (q, asked) -> asked.toRead(q.getTopicUid(), q.getDeadLettersOf()));
-        rule(ApiKey.FIND_MESSAGES, (q, asked) -> asked.toReceiveFrom(q.getTopicUid()));
-        rule(ApiKey.TRACE_MESSAGE, (q, asked) -> asked.toReceiveFrom(q.getTopicUid()));
+        rule(ApiKey.FIND_MESSAGES, (q, asked) -> asked.toSeeMessagesOf(q.getTopicUid()));
+        rule(ApiKey.TRACE_MESSAGE, (q, asked) -> asked.toSeeMessagesOf(q.getTopicUid()));
         rule(ApiKey.LIST_PRODUCERS, (q, asked) -> asked.toReceiveFrom(q.getTopicUid()));
     }
 
@@ -162,7 +163,10 @@ final class ApiRules {
         rule(ApiKey.FETCH_OFFSET, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
         group(ApiKey.RESET_OFFSET, ResetOffsetRequest::getTopicUid, ResetOffsetRequest::getGroup);
         group(ApiKey.SKIP_MESSAGE, SkipMessageRequest::getTopicUid, SkipMessageRequest::getGroup);
-        rule(ApiKey.RECEIVE, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
+        rule(ApiKey.RECEIVE, (q, asked) -> {
+            asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf());
+            asked.toSeeMessagesOf(q.getTopicUid());
+        });
         rule(ApiKey.ACK, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
         rule(
                 ApiKey.CHANGE_INVISIBLE,

@@ -52,8 +52,22 @@ record Authorizer(
         if (SystemTopic.DLQ.matches(topic)) {
             toUseDeadLettersOf(SystemTopic.DLQ.group(topic));
         } else if (!rights.mayReceiveFrom(topic)) {
-            throw refusal("receive from topic " + topic, "--receive " + topic);
+            throw receiveRefusal(topic);
         }
+    }
+
+    /** To get the contents of messages. */
+    void toSeeMessagesOf(long topicUid) {
+        toReceiveFrom(topicUid);
+        String topic = name(topicUid);
+        if (SystemTopic.RETRY.matches(topic) && !rights.mayRead(topic)) {
+            throw receiveRefusal(topic);
+        }
+    }
+
+    private InvalidRequestException receiveRefusal(String topic) {
+        String reason = SystemTopic.holdsCopies(topic) ? ", which holds copies of other topics' messages" : "";
+        return refusal("receive from topic " + topic + reason, "--receive " + topic);
     }
 
     /** To act as a consumer group. */
@@ -73,6 +87,7 @@ record Authorizer(
     void toRead(long topicUid, String deadLettersOf) {
         toReceiveFrom(topicUid);
         if (!deadLettersOf.isEmpty()) {
+            toSeeMessagesOf(topicUid);
             toUseDeadLettersOf(deadLettersOf);
         }
     }

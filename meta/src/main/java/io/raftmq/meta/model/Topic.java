@@ -19,6 +19,7 @@ import java.util.Optional;
  *     grown is spread over these
  * @param restoring whether its replicas are being written from a backup; they do not start meanwhile
  * @param wasTiered whether it has or ever had a local retention, so that the object store may hold its messages
+ * @param formerOrigins for a retry or dead-letter topic, the topics that it may hold copies of although its group no longer lists them
  */
 public record Topic(
         long uid,
@@ -29,13 +30,15 @@ public record Topic(
         int firstPartitions,
         boolean restoring,
         List<PartitionRestore> partitionRestores,
-        boolean wasTiered) {
+        boolean wasTiered,
+        List<String> formerOrigins) {
     public Topic {
         wasTiered |= config.localRetention().isOn();
+        formerOrigins = List.copyOf(formerOrigins);
     }
 
     public Topic(long uid, String name, int partitions, TopicConfig config, ByteString creation, int firstPartitions) {
-        this(uid, name, partitions, config, creation, firstPartitions, false, List.of(), false);
+        this(uid, name, partitions, config, creation, firstPartitions, false, List.of(), false, List.of());
     }
 
     /** Whether a restore keeps this partition's replicas from starting. */
@@ -63,16 +66,36 @@ public record Topic(
             all.add(restore);
         }
         return new Topic(
-                uid, name, partitions, config, creation, firstPartitions, restoring, List.copyOf(all), wasTiered);
+                uid,
+                name,
+                partitions,
+                config,
+                creation,
+                firstPartitions,
+                restoring,
+                List.copyOf(all),
+                wasTiered,
+                formerOrigins);
     }
 
     public Topic restored() {
-        return new Topic(uid, name, partitions, config, creation, firstPartitions, false, List.of(), wasTiered);
+        return new Topic(
+                uid, name, partitions, config, creation, firstPartitions, false, List.of(), wasTiered, formerOrigins);
     }
 
     /** For a topic that gets an archive without a local retention. */
     public Topic asTiered() {
-        return new Topic(uid, name, partitions, config, creation, firstPartitions, restoring, partitionRestores, true);
+        return new Topic(
+                uid,
+                name,
+                partitions,
+                config,
+                creation,
+                firstPartitions,
+                restoring,
+                partitionRestores,
+                true,
+                formerOrigins);
     }
 
     /** The Raft group of one of its partitions. */
@@ -81,12 +104,45 @@ public record Topic(
     }
 
     public Topic withPartitions(int value) {
-        return new Topic(uid, name, value, config, creation, firstPartitions, restoring, partitionRestores, wasTiered);
+        return new Topic(
+                uid,
+                name,
+                value,
+                config,
+                creation,
+                firstPartitions,
+                restoring,
+                partitionRestores,
+                wasTiered,
+                formerOrigins);
     }
 
     public Topic withConfig(TopicConfig value) {
         return new Topic(
-                uid, name, partitions, value, creation, firstPartitions, restoring, partitionRestores, wasTiered);
+                uid,
+                name,
+                partitions,
+                value,
+                creation,
+                firstPartitions,
+                restoring,
+                partitionRestores,
+                wasTiered,
+                formerOrigins);
+    }
+
+    public Topic withFormerOrigins(List<String> value) {
+        return new Topic(
+                uid,
+                name,
+                partitions,
+                config,
+                creation,
+                firstPartitions,
+                restoring,
+                partitionRestores,
+                wasTiered,
+                value);
     }
 
     /** Whether this is a classic group's retry or dead-letter topic. */

@@ -70,6 +70,9 @@ public final class FeatureLevel {
     /** From here on grants can have exceptions. */
     public static final int GRANT_EXCEPTIONS = 4;
 
+    /** From here on a retry or dead-letter topic remembers the topics of its copies when they or its group are deleted, so that their grants still apply. */
+    public static final int FORMER_ORIGINS = 5;
+
     /** From here on nodes can have named listeners, IPv6 addresses, and a Raft address other than their first. */
     public static final int ADDRESSES = 3;
 

@@ -82,6 +82,7 @@ public final class TopicValues {
                 .setFirstPartitions(topic.firstPartitions())
                 .setRestoring(topic.restoring())
                 .setWasTiered(topic.wasTiered())
+                .addAllFormerOrigins(topic.formerOrigins())
                 .addAllPartitionRestores(
                         topic.partitionRestores().stream().map(TopicValues::of).toList())
                 .build();
@@ -97,7 +98,8 @@ public final class TopicValues {
                 value.getFirstPartitions(),
                 value.getRestoring(),
                 value.getPartitionRestoresList().stream().map(TopicValues::from).toList(),
-                value.getWasTiered());
+                value.getWasTiered(),
+                value.getFormerOriginsList());
     }
 
     public static PartitionRestoreValue of(PartitionRestore restore) {

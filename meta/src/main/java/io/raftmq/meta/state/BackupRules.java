@@ -80,6 +80,7 @@ final class BackupRules {
                 .setCreation(topic.creation())
                 .setRestoring(topic.restoring())
                 .setWasTiered(topic.wasTiered())
+                .addAllFormerOrigins(topic.formerOrigins())
                 .addAllOfflinePartitions(image.partitionsOf(topic).stream()
                         .filter(Partition::isOffline)
                         .map(partition -> partition.id().partition())

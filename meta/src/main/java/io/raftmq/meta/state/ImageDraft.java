@@ -183,4 +183,10 @@ final class ImageDraft {
             return touched;
         }
     }
+
+    @Nullable
+    Topic topic(String name) {
+        Long uid = topicUids.get(name);
+        return uid == null ? null : topics().get(uid);
+    }
 }

@@ -95,7 +95,8 @@ final class Replay {
             case NODE_REMOVED -> draft.removeNode(record.getNodeRemoved().getId());
             case TOPIC_CREATED ->
                 create(
-                        TopicValues.from(record.getTopicCreated().getTopic()),
+                        FormerOrigins.inherited(
+                                draft, TopicValues.from(record.getTopicCreated().getTopic())),
                         record.getTopicCreated().getPartitionsList());
             case TOPIC_CONFIGURED -> {
                 Topic topic = topic(record.getTopicConfigured().getUid());
@@ -135,6 +136,7 @@ final class Replay {
             case GROUP_SUBSCRIBED -> {
                 ConsumerGroup group =
                         GroupValues.from(record.getGroupSubscribed().getGroup());
+                FormerOrigins.retain(draft, draft.groups().get(group.name()), group.deadLetterTopics());
                 draft.groups().put(group.name(), group);
             }
             case GROUP_CONFIGURED ->
@@ -249,6 +251,7 @@ final class Replay {
         if (group == null) {
             return; // it had settings and never a member
         }
+        FormerOrigins.retain(draft, group, List.of());
         draft.groups().remove(name);
         if (draft.assignments().get(name) != null) {
             draft.assignments().remove(name);

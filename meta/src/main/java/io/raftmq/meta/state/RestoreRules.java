@@ -104,6 +104,7 @@ final class RestoreRules {
             record.getTopicCreatedBuilder()
                     .getTopicBuilder()
                     .setRestoring(true)
+                    .addAllFormerOrigins(FormerOrigins.restored(request.getFormerOriginsList(), image))
                     .setWasTiered(request.getArchived()
                             || created.getTopicCreated().getTopic().getWasTiered())
                     .setFirstPartitions(request.getFirstPartitions());

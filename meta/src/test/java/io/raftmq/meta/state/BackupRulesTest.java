@@ -10,9 +10,11 @@ import io.raftmq.client.wire.proto.AlterQuotaRequest;
 import io.raftmq.client.wire.proto.BackupItem;
 import io.raftmq.client.wire.proto.BackupMetadataRequest;
 import io.raftmq.client.wire.proto.BackupMetadataResponse;
+import io.raftmq.client.wire.proto.ClassicSubscription;
 import io.raftmq.client.wire.proto.ListQuotasRequest;
 import io.raftmq.client.wire.proto.Quota;
 import io.raftmq.client.wire.proto.QuotaKind;
+import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RestoreItems;
 import io.raftmq.client.wire.proto.RestoreMetadataRequest;
 import io.raftmq.client.wire.proto.RestoreMetadataResponse;
@@ -21,10 +23,13 @@ import io.raftmq.client.wire.proto.RestorePartitionStep;
 import io.raftmq.meta.model.SettingOverride;
 import io.raftmq.meta.proto.ClusterFormed;
 import io.raftmq.meta.proto.FeatureLevelRaised;
+import io.raftmq.meta.proto.GroupDeleted;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.record.OverrideValues;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupRulesTest {
     private static final BackupMetadataRequest FIRST = BackupMetadataRequest.getDefaultInstance();
@@ -140,6 +145,40 @@ class BackupRulesTest {
                         .setCluster(backup.getCluster())
                         .build());
         assertThat(target.image.overrides().values()).containsExactly(policy);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void theOriginsOfADeletedGroupsCopiesAreKeptFromLevelFiveOn(int level) {
+        World world = new World(level);
+        world.form(1);
+        world.register(1, World.directory(1, 0), "");
+        raise(world, level);
+        world.create("%DEAD%billing", 1, 1);
+        world.ask(
+                ApiKey.REGISTER_CLASSIC_GROUP,
+                RegisterClassicGroupRequest.newBuilder()
+                        .setGroup("billing")
+                        .addSubscriptions(ClassicSubscription.newBuilder().setTopic("payments"))
+                        .build());
+        world.commit(List.of(MetaRecord.newBuilder()
+                .setGroupDeleted(GroupDeleted.newBuilder().setName("billing"))
+                .build()));
+        List<String> expected = level < 5 ? List.of() : List.of("payments");
+        BackupMetadataResponse backup = (BackupMetadataResponse) world.ask(ApiKey.BACKUP_METADATA, FIRST);
+        assertThat(backup.getTopics(0).getFormerOriginsList()).containsExactlyElementsOf(expected);
+
+        RestoreMetadataRequest.Builder restore = RestoreMetadataRequest.newBuilder();
+        restore.getCreateBuilder()
+                .setFirstPartitions(1)
+                .addFormerOrigins("payments")
+                .getTopicBuilder()
+                .setName("%RETRY%restored")
+                .setPartitions(1);
+        world.ask(ApiKey.RESTORE_METADATA, restore.build());
+        world.create("%DEAD%restored", 1, 1);
+        assertThat(world.image.topic("%DEAD%restored").orElseThrow().formerOrigins())
+                .isEqualTo(expected);
     }
 
     private static long step(World world, RestorePartition.Builder request, RestorePartitionStep step) {

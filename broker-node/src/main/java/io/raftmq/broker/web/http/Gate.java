@@ -110,6 +110,7 @@ final class Gate {
             return null;
         }
         return switch (need) {
+            case OBSERVE_GROUP -> null;
             case READ_BODIES -> receives ? null : forbidden(user, "read messages", "--receive TOPIC");
             case CHANGE ->
                 receives || rights.send().hasGrants() ? null : forbidden(user, "change anything", "--administrator");
@@ -128,7 +129,7 @@ final class Gate {
         }
         // A load balancer on this host brings remote clients to a loopback port.
         boolean remote = settings.admin().equals("auto") && !request.address().isLoopbackAddress();
-        if (need == Need.OBSERVE || (anonymousAdministration && !remote)) {
+        if (need == Need.OBSERVE || need == Need.OBSERVE_GROUP || (anonymousAdministration && !remote)) {
             return null;
         }
         return hasUsers()

@@ -13,6 +13,9 @@ public enum Need {
     MONITORING,
     /** Figures of the whole cluster: an observer or administrator, or anyone where logging in is optional. */
     OBSERVE,
+    /** Figures of one group: like {@link #OBSERVE}, and any other user, whose grants the handler's calls must check. */
+    OBSERVE_GROUP,
+
     /** Message contents: a user who may receive from some topic, or anyone where anonymous administration is allowed. */
     READ_BODIES,
     /** Any change, including sends and receives: a user with some grant besides observe, or anonymous administration. */

@@ -14,6 +14,7 @@ import io.raftmq.broker.monitor.stats.PartitionStats;
 import io.raftmq.broker.monitor.stats.SubscriptionStats;
 import io.raftmq.broker.monitor.stats.TopicStats;
 import io.raftmq.broker.web.http.HttpError;
+import io.raftmq.broker.web.http.Need;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.ops.json.Shape;
@@ -104,14 +105,16 @@ final class FigureRoutes {
                             each -> Page.key(each.topic(), each.partition()),
                             missingNodes(all));
                 });
-        api.observe(
+        api.observeGroup(
                         "getLag",
                         "/groups/{group}/lag",
                         "Returns a group's lag, or 503 if a partition's figures are missing")
                 .with("topic", "Only this topic; all its retained messages count if the group has not started")
                 .returns(LAG, in -> {
-                    ClusterStats all = snapshot(stats);
-                    return lag(all, in.group(), in.text("topic"));
+                    if (in.request().may(Need.OBSERVE)) {
+                        return lag(snapshot(stats), in.group(), in.text("topic"));
+                    }
+                    return ownLag(in, snapshot(stats));
                 });
     }
 
@@ -141,6 +144,17 @@ final class FigureRoutes {
                 partition.placement().replicas().stream().map(Replica::node).toList(),
                 partition.placement().targets().stream().map(Replica::node).toList(),
                 partition.placement().standbys().stream().map(Replica::node).toList());
+    }
+
+    /** The snapshot checks no grants, so the user's own calls do: for the group, and for each topic. */
+    private static Lag ownLag(Input in, ClusterStats stats) {
+        in.admin().describeGroup(in.group());
+        String only = in.text("topic");
+        List<String> topics = only != null
+                ? List.of(only)
+                : stats.group(in.group()).map(FigureRoutes::topics).orElse(List.of());
+        topics.forEach(topic -> in.admin().groupProgress(in.group(), topic));
+        return lag(stats, in.group(), only);
     }
 
     private static Lag lag(ClusterStats stats, String name, @Nullable String topic) {

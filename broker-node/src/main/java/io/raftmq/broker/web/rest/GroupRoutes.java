@@ -34,10 +34,10 @@ final class GroupRoutes {
     private GroupRoutes() {}
 
     static void addTo(Operations api) {
-        api.observe("describeGroup", GROUP, "Shows a group's mode, subscriptions, members, offsets and lag")
+        api.observeGroup("describeGroup", GROUP, "Shows a group's mode, subscriptions, members, offsets and lag")
                 .with("topic", "Only this topic")
                 .returns(GroupJson.GROUP, in -> GroupReport.read(in.admin(), in.group(), in.text("topic")));
-        api.observe("groupLedger", GROUP + "/ledger", "Shows what became of every message of a group's topics")
+        api.observeGroup("groupLedger", GROUP + "/ledger", "Shows what became of every message of a group's topics")
                 .with("topic", "Only this topic, subscribed or not")
                 .returns(LedgerJson.LEDGER, in -> GroupOps.ledger(in.admin(), in.group(), in.text("topic")));
         api.change(
@@ -91,7 +91,7 @@ final class GroupRoutes {
         api.change("skipBacklog", "POST", GROUP + "/skip", "Skips a group's entire backlog in a topic")
                 .with(RESET)
                 .returns(MOVES, in -> GroupOps.skip(in.admin(), in.group(), in.required("topic"), in.flag("dryRun")));
-        api.observe(
+        api.observeGroup(
                         "currentMessages",
                         GROUP + "/current",
                         "Lists the messages that a group is working on or stuck on, and who holds each")

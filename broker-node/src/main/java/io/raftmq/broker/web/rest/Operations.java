@@ -14,6 +14,11 @@ final class Operations {
         return add(new Operation(name, "GET", path, Need.OBSERVE, summary));
     }
 
+    /** A GET of one group's figures. Any user reaches the handler, so it must ask through the request's own client. */
+    Operation observeGroup(String name, String path, String summary) {
+        return add(new Operation(name, "GET", path, Need.OBSERVE_GROUP, summary));
+    }
+
     /** A GET of message contents. */
     Operation read(String name, String path, String summary) {
         return add(new Operation(name, "GET", path, Need.READ_BODIES, summary));

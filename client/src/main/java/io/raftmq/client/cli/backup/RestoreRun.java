@@ -117,6 +117,7 @@ public final class RestoreRun {
                         .setCreate(RestoreTopic.newBuilder()
                                 .setTopic(topic.create())
                                 .setArchived(topic.archivedBytes() > 0)
+                                .addAllFormerOrigins(topic.source().getFormerOriginsList())
                                 .setFirstPartitions(topic.source().getFirstPartitions())))
                 .getTopic();
     }

@@ -5,21 +5,28 @@ import io.raftmq.broker.gateway.common.StoredRecord;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.PulledFrom;
 import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
+import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.meta.model.Topic;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Messages from one fetch in RocketMQ's form, and where the queue stood. Immutable.
  *
  * @param nextOffset where to continue after all of them; messages in between did not pass the filter
+ * @param withheld whether the message at {@code nextOffset} is this client's turn, but its user may not read it
  */
-record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long maxOffset) {
+record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long maxOffset, boolean withheld) {
     /** No more of a fetch is encoded; a compressed batch can be far larger than the bytes that were requested. */
     private static final int MAX_BYTES = 1 << 20;
+
+    Fetched(List<Encoded> messages, long nextOffset, long minOffset, long maxOffset) {
+        this(messages, nextOffset, minOffset, maxOffset, false);
+    }
 
     /** @param start the size of the fetch's earlier messages */
     @SuppressWarnings("ArrayRecordComponent")
@@ -34,7 +41,8 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
             Topic topic,
             ReadAhead.Key pull,
             StoredMessageWriter writer,
-            boolean hasStandby) {
+            boolean hasStandby,
+            Predicate<MessageRecord> forbidden) {
         FetchResponse header = response.header();
         String name = TopicNames.toClient(topic.name());
         List<Encoded> messages = new ArrayList<>();
@@ -42,6 +50,7 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
             long next = pull.offset();
             int bytes;
             boolean cut;
+            boolean withheld;
         };
         StoredRecord.decode(header.getBatchesList(), response.payload(), record -> {
             if (record.offset() < pull.offset()) {
@@ -49,7 +58,8 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
             }
             PullFilter.Verdict verdict =
                     progress.bytes < MAX_BYTES ? pull.filter().verdict(record.message()) : PullFilter.Verdict.STOP;
-            if (verdict == PullFilter.Verdict.DELIVER) {
+            progress.withheld = verdict == PullFilter.Verdict.DELIVER && forbidden.test(record.message());
+            if (verdict == PullFilter.Verdict.DELIVER && !progress.withheld) {
                 var place = new StoredMessageWriter.Place(name, topic.uid(), pull.partition(), record.offset(), false);
                 Map<String, String> added = hasStandby
                         ? new PulledFrom(topic.uid(), pull.partition(), record.offset()).asProperty(pull.group())
@@ -58,12 +68,12 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
                 messages.add(new Encoded(record.offset(), encoded, progress.bytes));
                 progress.bytes += encoded.length;
             }
-            progress.cut = verdict == PullFilter.Verdict.STOP;
+            progress.cut = verdict == PullFilter.Verdict.STOP || progress.withheld;
             progress.next = progress.cut ? record.offset() : record.offset() + 1;
             return !progress.cut;
         });
         long next = progress.cut ? progress.next : Math.max(progress.next, header.getNextOffset());
-        return new Fetched(messages, next, header.getLogStartOffset(), header.getEndOffset());
+        return new Fetched(messages, next, header.getLogStartOffset(), header.getEndOffset(), progress.withheld);
     }
 
     /** How many messages fit a response; at least one if there is any. */

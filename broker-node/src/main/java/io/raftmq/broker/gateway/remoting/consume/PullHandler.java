@@ -1,7 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
 import io.raftmq.broker.api.CallFailedException;
-import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.filter.RocketMqFilters;
 import io.raftmq.broker.gateway.common.Futures;
@@ -14,7 +13,7 @@ import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.broker.metrics.Refusal;
-import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
@@ -26,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** PULL_MESSAGE and LITE_PULL_MESSAGE: reads a queue from an offset, as a long poll if the client allows it. */
@@ -151,12 +151,10 @@ final class PullHandler implements CommandHandler {
                 .setFence(positions.fence(pull, topic))
                 .build();
         long sentNanos = System.nanoTime();
-        return pull.exchange()
-                .call(Request.of(ApiKey.FETCH, fetch)
-                        .withTimeout(PullPositions.TIMEOUT)
-                        .retryingFor(PullPositions.TIMEOUT))
+        RetryAccess access = new RetryAccess(pull, topic);
+        return access.fetch(fetch)
                 .thenCompose(response ->
-                        fetched(pull, response, topic, key, System.nanoTime() - sentNanos >= PARKED.toNanos()));
+                        fetched(pull, access, response, topic, key, System.nanoTime() - sentNanos >= PARKED.toNanos()));
     }
 
     private PullFilter filter(Pull pull) {
@@ -185,15 +183,23 @@ final class PullHandler implements CommandHandler {
     }
 
     private CompletableFuture<Command> fetched(
-            Pull pull, Response<FetchResponse> response, Topic topic, ReadAhead.Key key, boolean parked) {
+            Pull pull,
+            RetryAccess access,
+            Response<FetchResponse> response,
+            Topic topic,
+            ReadAhead.Key key,
+            boolean parked) {
         if (!filter(pull).equals(key.filter())) {
             // The subscriptions changed while the pull was parked, so it may have passed over wanted messages.
             return CompletableFuture.completedFuture(again(pull, key, response.header()));
         }
-        return encode(pull.exchange(), response, topic, key).thenCompose(fetched -> {
+        return encode(pull.exchange(), response, topic, key, access.withheld()).thenCompose(fetched -> {
             long passed = fetched.nextOffset() - key.offset();
             if (passed == 0 && key.offset() < fetched.maxOffset()) {
                 pull.exchange().memory().release(response.reservedBytes());
+                if (fetched.withheld()) {
+                    return access.passWithheld(positions);
+                }
                 if (key.filter().retries() != null) {
                     return positions.awaitTurn(pull, topic);
                 }
@@ -223,14 +229,18 @@ final class PullHandler implements CommandHandler {
     }
 
     private CompletableFuture<Fetched> encode(
-            Exchange exchange, Response<FetchResponse> response, Topic topic, ReadAhead.Key key) {
+            Exchange exchange,
+            Response<FetchResponse> response,
+            Topic topic,
+            ReadAhead.Key key,
+            Predicate<MessageRecord> withheld) {
         if (exchange.connection().isBehind()) {
             throw new RefusedException(ResponseCode.FLOW_CONTROL, "the client is not reading its responses");
         }
 
         return context.writerFor(exchange).thenCompose(writer -> {
             boolean hasStandby = exchange.image().sites().hasStandby();
-            Supplier<Fetched> encode = () -> Fetched.of(response, topic, key, writer, hasStandby);
+            Supplier<Fetched> encode = () -> Fetched.of(response, topic, key, writer, hasStandby, withheld);
             return StoredRecord.uncompressedBytes(response.payload()) <= DECODE_ON_LOOP_BYTES
                     ? CompletableFuture.completedFuture(encode.get())
                     : exchange.offLoop(encode);

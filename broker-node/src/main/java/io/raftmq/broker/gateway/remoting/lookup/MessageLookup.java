@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Resolves an {@link OffsetId} to its topic and its stored message. Results complete on the exchange's event loop. */
@@ -33,21 +34,27 @@ public final class MessageLookup {
     private static final int MAX_UIDS = 64;
 
     private final Exchange exchange;
-    private final boolean asNode;
+    private final Predicate<Topic> asNode;
 
-    private MessageLookup(Exchange exchange, boolean asNode) {
+    private MessageLookup(Exchange exchange, Predicate<Topic> asNode) {
         this.exchange = exchange;
         this.asNode = asNode;
     }
 
     /** Reads with the client's permissions: it must be allowed to receive from the topic. */
     public static MessageLookup of(Exchange exchange) {
-        return new MessageLookup(exchange, false);
+        return new MessageLookup(exchange, topic -> false);
+    }
+
+    /** As {@link #of}, and finds all of the group's retries. The client must not be shown the message. */
+    public static MessageLookup forSendBack(Exchange exchange, String group) {
+        return new MessageLookup(
+                exchange, topic -> exchange.withheldRetries(group, topic.name()).isPresent());
     }
 
     /** Reads with all permissions. The handler checks what the client may learn. */
     public static MessageLookup asNode(Exchange exchange) {
-        return new MessageLookup(exchange, true);
+        return new MessageLookup(exchange, topic -> true);
     }
 
     /**
@@ -165,7 +172,7 @@ public final class MessageLookup {
                 .setPartition(id.partition())
                 .setLatest(true)
                 .build();
-        return call(Request.of(ApiKey.LIST_OFFSETS, request));
+        return call(topic, Request.of(ApiKey.LIST_OFFSETS, request));
     }
 
     private CompletableFuture<Response<TraceMessageResponse>> trace(Topic topic, OffsetId id, long position) {
@@ -174,13 +181,16 @@ public final class MessageLookup {
                 .setPartition(id.partition())
                 .setMessageOnly(true)
                 .setMaxGroups(1);
-        return call(Request.of(
-                ApiKey.TRACE_MESSAGE, (id.held() ? request.setHeldId(position) : request.setOffset(position)).build()));
+        return call(
+                topic,
+                Request.of(
+                        ApiKey.TRACE_MESSAGE,
+                        (id.held() ? request.setHeldId(position) : request.setOffset(position)).build()));
     }
 
-    private <T extends Message> CompletableFuture<Response<T>> call(Request<T> request) {
+    private <T extends Message> CompletableFuture<Response<T>> call(Topic topic, Request<T> request) {
         Request<T> bounded = request.withTimeout(TIMEOUT);
-        return asNode ? exchange.callAsNode(bounded) : exchange.call(bounded);
+        return asNode.test(topic) ? exchange.callAsNode(bounded) : exchange.call(bounded);
     }
 
     private static Optional<FoundMessage> decode(Topic topic, OffsetId id, Response<TraceMessageResponse> response) {

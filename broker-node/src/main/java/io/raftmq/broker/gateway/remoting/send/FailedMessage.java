@@ -75,7 +75,7 @@ final class FailedMessage {
         String messageId = request.text("originMsgId", "");
         // A client sends the offset id if it does not use unique keys.
         OffsetId id = messageId.endsWith(HEX.toHexDigits(number)) ? OffsetId.parse(messageId) : null;
-        MessageLookup lookup = MessageLookup.of(exchange);
+        MessageLookup lookup = MessageLookup.forSendBack(exchange, group);
         if (id == null) {
             return lookup.find(OffsetId.unpack(number), topic, messageId);
         }

@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.InflatedBodies;
+import io.raftmq.broker.api.Request;
 import io.raftmq.broker.cluster.identity.ClusterLineage;
 import io.raftmq.broker.config.DelayTable;
 import io.raftmq.broker.config.SendSettings;
@@ -15,9 +16,13 @@ import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.lookup.FoundMessage;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.RecordBatchBuilder;
 import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.proto.ClassicSubscription;
+import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +35,7 @@ final class SendBackHandler implements CommandHandler {
     static final int CODE = 36;
 
     private static final long LAST_TRY_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(2);
 
     private final GatewayContext context;
     private final DelayTable delays;
@@ -49,6 +55,8 @@ final class SendBackHandler implements CommandHandler {
                 .thenCompose(found -> isRecovered()
                         ? FailedMessage.requireSameHistory(exchange, group, found)
                         : CompletableFuture.completedFuture(found))
+                .thenCompose(failed ->
+                        registerOrigin(exchange, group, failed.topic().name()).thenApply(registered -> failed))
                 .thenCompose(failed -> context.writerFor(exchange)
                         .thenCompose(writer -> copy(
                                 exchange,
@@ -57,6 +65,25 @@ final class SendBackHandler implements CommandHandler {
                                 writer.messageId(failed.place().id()),
                                 arrivedNanos)))
                 .thenApply(stored -> request.success());
+    }
+
+    /** The group's topics decide who may read its copies, and a consumer can fail a message before its topic has been reported. */
+    private static CompletableFuture<?> registerOrigin(Exchange exchange, String group, String topic) {
+        boolean unlisted = !exchange.image().users().isEmpty()
+                && !group.equals(SystemTopic.groupOf(topic))
+                && exchange.image()
+                        .group(group)
+                        .map(known ->
+                                known.classic() && !known.deadLetterTopics().contains(topic))
+                        .orElse(true);
+        if (!unlisted) {
+            return CompletableFuture.completedFuture(topic);
+        }
+        RegisterClassicGroupRequest request = RegisterClassicGroupRequest.newBuilder()
+                .setGroup(group)
+                .addSubscriptions(ClassicSubscription.newBuilder().setTopic(topic))
+                .build();
+        return exchange.call(Request.of(ApiKey.REGISTER_CLASSIC_GROUP, request).withTimeout(REGISTER_TIMEOUT));
     }
 
     private boolean isRecovered() {

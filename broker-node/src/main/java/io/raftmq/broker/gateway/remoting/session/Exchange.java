@@ -13,7 +13,10 @@ import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.net.ProcessPauses;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.MetadataImage;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -153,6 +156,22 @@ public final class Exchange {
 
     public boolean mayReceive(String topic) {
         return has(rights -> rights.mayReceiveFrom(topic));
+    }
+
+    /** The copies that the user must not get, if this is the group's retry topic and the user may consume it but not read all of it. */
+    public Optional<Predicate<MessageRecord>> withheldRetries(String ofGroup, String topic) {
+        if (user == null
+                || !SystemTopic.RETRY.matches(topic)
+                || !SystemTopic.RETRY.group(topic).equals(ofGroup)) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(user.in(image()))
+                .filter(rights -> rights.mayReceiveFrom(topic) && !rights.mayRead(topic))
+                .map(rights -> rights.withheldFrom(topic));
+    }
+
+    public void requireRead(String topic) {
+        require(rights -> rights.mayRead(topic), "receive from topic", topic, "--receive");
     }
 
     public void requireSend(String topic) {

@@ -4,10 +4,10 @@ import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.client.User;
 import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.NameSet;
 import io.raftmq.meta.state.UserLimits;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -38,7 +38,7 @@ final class AccountGrants {
             receive = new NameSet(List.of(NameSet.EXCEPT + SystemTopic.DEAD.of(ALL)));
         }
         Rights byDefault =
-                new Rights(account.name(), false, false, false, send, receive, groupGrants, group -> Optional.empty());
+                new Rights(account.name(), false, false, false, send, receive, groupGrants, MetadataImage.EMPTY);
         return new User.Grants(
                 corrected(send, topics, byDefault::maySendTo, topic -> account.mayPublish(TopicNames.toClient(topic)))
                         .patterns(),
@@ -47,6 +47,7 @@ final class AccountGrants {
                                 topics,
                                 byDefault::mayReceiveFrom,
                                 topic -> account.maySubscribe(TopicNames.toClient(topic)))
+                        .changed(namedDeadLetters(account, topics), List.of())
                         .patterns(),
                 groupGrants.patterns());
     }
@@ -69,6 +70,15 @@ final class AccountGrants {
             }
         }
         return topics;
+    }
+
+    /** An entry for a dead letter queue allows all its messages. Only a grant on the exact name does that beside an exception. */
+    private static List<String> namedDeadLetters(Account account, Set<String> topics) {
+        return topics.stream()
+                .filter(SystemTopic.DEAD::matches)
+                .filter(topic -> account.resources().containsKey(TopicNames.toClient(topic))
+                        && account.maySubscribe(TopicNames.toClient(topic)))
+                .toList();
     }
 
     /** RocketMQ's default for topics does not cover retry topics. */

@@ -51,7 +51,12 @@ public final class GroupPages {
 
     public static void addTo(Site site) {
         site.figures("/groups", (request, cluster) -> list(cluster));
-        site.figures("/groups/{group}", (request, cluster) -> detail(request, cluster, site.history()));
+        site.page(
+                "/groups/{group}",
+                Need.OBSERVE_GROUP,
+                request -> request.may(Need.OBSERVE)
+                        ? detail(request, site.snapshot(), site.history()).live()
+                        : LedgerSection.page(request));
         site.page("/groups/{group}/outstanding", Need.OBSERVE, request -> OutstandingPage.of(request, site.snapshot()));
     }
 

@@ -11,6 +11,7 @@ import io.raftmq.broker.monitor.stats.SubscriptionStats;
 import io.raftmq.broker.web.console.view.Block;
 import io.raftmq.broker.web.console.view.Cell;
 import io.raftmq.broker.web.console.view.Page;
+import io.raftmq.broker.web.console.view.Section;
 import io.raftmq.broker.web.console.view.Table;
 import io.raftmq.broker.web.console.view.Tone;
 import io.raftmq.broker.web.http.HttpError;
@@ -43,6 +44,14 @@ final class LedgerSection {
             Part.DEAD_LETTERED);
 
     private LedgerSection() {}
+
+    /** The whole page for a group's own user, who may not see the cluster's figures. */
+    static Page page(WebRequest request) {
+        String group = request.path("group");
+        Page page = new Page(Section.GROUPS, text(group));
+        add(page, request.admin().groupLedger(group, List.of(), WAIT));
+        return page;
+    }
 
     static void addTo(Page page, WebRequest request, ClusterStats cluster, GroupStats group) {
         // The snapshot knows the group's topics, which saves searching all partitions.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.access.Rights;
 import io.raftmq.client.User;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.NameSet;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -78,7 +78,7 @@ class AccountGrantsTest {
                 new NameSet(user.grants().send()),
                 new NameSet(user.grants().receive()),
                 new NameSet(user.grants().groups()),
-                group -> Optional.empty());
+                MetadataImage.EMPTY);
         assertThat(user.observer() || (user.administrator() && !model.admin()))
                 .as("seed %d: %s", seed, model)
                 .isFalse();
