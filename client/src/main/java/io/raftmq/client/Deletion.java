@@ -20,7 +20,8 @@ public record Deletion(List<Partition> partitions, List<TopicPartition> unavaila
      * @param offset the messages below it are deleted
      * @param timers the pending delayed messages; they are deleted only with the topic
      * @param transactions the open transactions; they are deleted only with the topic
-     * @param groups the unconsumed messages and the dead letters that each group loses; its filter is not applied
+     * @param groups the unconsumed messages and the dead letters that each group loses; its filter is not applied. The first
+     *     partition also lists the waiting retries of classic groups that only this topic's retention has kept
      */
     public record Partition(
             int partition,

@@ -12,6 +12,7 @@ import io.raftmq.client.net.Blocking;
 import io.raftmq.client.net.Reply;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.TrimPartitionRequest;
 import io.raftmq.client.wire.proto.TrimPartitionResponse;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -151,26 +153,46 @@ final class TrimCalls {
 
     private Deletion survey(TopicDescription topic, TrimPartitionRequest.Builder what) {
         List<TopicPartition> unavailable = new ArrayList<>();
-        return new Deletion(
-                ask(topic.name(), ApiKey.PREVIEW_DELETION, forEachPartition(topic, what), unavailable),
-                unavailable,
-                "");
+        NavigableMap<Integer, TrimPartitionResponse> found =
+                ask(topic.name(), ApiKey.PREVIEW_DELETION, forEachPartition(topic, what), unavailable);
+        Map.Entry<Integer, TrimPartitionResponse> first = found.firstEntry();
+        if (first != null && first.getValue().getRetriesMs() > 0) {
+            found.put(first.getKey(), withRetries(first.getValue(), topic.name(), unavailable));
+        }
+        return new Deletion(partitions(found), unavailable, "");
+    }
+
+    /** Adds the waiting retries of classic groups that only this topic's retention has kept. */
+    private TrimPartitionResponse withRetries(
+            TrimPartitionResponse loss, String topic, List<TopicPartition> unavailable) {
+        TrimPartitionResponse.Builder all = loss.toBuilder();
+        TrimPartitionRequest.Builder what = TrimPartitionRequest.newBuilder().setRetriesMs(loss.getRetriesMs());
+        for (String name : topics.list()) {
+            if (SystemTopic.RETRY.matches(name) && !name.equals(topic)) {
+                topics.describe(name)
+                        .ifPresent(retries -> ask(
+                                        name, ApiKey.PREVIEW_DELETION, forEachPartition(retries, what), unavailable)
+                                .values()
+                                .forEach(each -> all.addAllGroups(each.getGroupsList())));
+            }
+        }
+        return all.build();
     }
 
     private List<Deletion.Partition> askAll(
             String topic,
             ApiKey<TrimPartitionRequest, TrimPartitionResponse> api,
             List<TrimPartitionRequest> requests) {
-        return ask(topic, api, requests, null);
+        return partitions(ask(topic, api, requests, null));
     }
 
     /** @param unavailable receives the partitions that do not respond soon; null if all must respond */
-    private List<Deletion.Partition> ask(
+    private NavigableMap<Integer, TrimPartitionResponse> ask(
             String topic,
             ApiKey<TrimPartitionRequest, TrimPartitionResponse> api,
             List<TrimPartitionRequest> requests,
             @Nullable List<TopicPartition> unavailable) {
-        List<Deletion.Partition> found = new ArrayList<>();
+        NavigableMap<Integer, TrimPartitionResponse> found = new TreeMap<>();
         for (int from = 0; from < requests.size(); from += IN_FLIGHT) {
             List<TrimPartitionRequest> window = requests.subList(from, Math.min(requests.size(), from + IN_FLIGHT));
             Duration wait = unavailable == null || patience.compareTo(BRIEF_WAIT) < 0
@@ -182,10 +204,12 @@ final class TrimCalls {
             for (int i = 0; i < window.size(); i++) {
                 int partition = window.get(i).getPartition();
                 try {
-                    found.add(
-                            partition(partition, Blocking.await(answers.get(i)).header()));
+                    found.put(partition, Blocking.await(answers.get(i)).header());
                 } catch (RaftMqException e) {
-                    if (unavailable == null || !(e.retryable() || e.code() == FailureCode.DAMAGED_DATA)) {
+                    // A leader of 0.3.0 cannot count retries, and their topic may have gone meanwhile.
+                    boolean optional = window.get(i).hasRetriesMs()
+                            && (e.code() == FailureCode.INVALID_ARGUMENT || e.code() == FailureCode.UNKNOWN_TOPIC);
+                    if (unavailable == null || !(e.retryable() || optional || e.code() == FailureCode.DAMAGED_DATA)) {
                         throw e;
                     }
                     unavailable.add(new TopicPartition(topic, partition));
@@ -203,6 +227,12 @@ final class TrimCalls {
         LeaderCalls.Tie tie = new LeaderCalls.Tie(request.getTopicUid(), FailureCode.UNKNOWN_TOPIC);
         return leaders.call(new LeaderCalls.Ask<>(
                 topic, tie, request.getPartition(), api, uid -> request, Duration.ZERO, wait, () -> true));
+    }
+
+    private static List<Deletion.Partition> partitions(Map<Integer, TrimPartitionResponse> responses) {
+        return responses.entrySet().stream()
+                .map(each -> partition(each.getKey(), each.getValue()))
+                .toList();
     }
 
     private static Deletion.Partition partition(int number, TrimPartitionResponse answer) {

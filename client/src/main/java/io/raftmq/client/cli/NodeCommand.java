@@ -68,7 +68,7 @@ final class NodeCommand {
             @Option(
                             names = "--accept-loss",
                             description =
-                                    "Give up corrupt entries that no replica has. Their messages are lost, and consumers skip them")
+                                    "Give up corrupt entries that no replica has, and missing or corrupt archived ones. Their messages are lost, and consumers skip them")
                     boolean acceptLoss)
             throws InterruptedException {
         try (RaftMqClient client = root.connect()) {

@@ -7,6 +7,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.RetentionTimes;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
+import java.util.function.ToLongFunction;
 
 /** The retention of each topic in one metadata image. That of a group's retry and dead-letter topics depends on more than their settings. */
 public final class Retentions {
@@ -16,6 +17,23 @@ public final class Retentions {
 
     public Retentions(MetadataImage image) {
         this.image = image;
+    }
+
+    /** For a preview: as if this were the longest retention time of any topic, unless it is 0. */
+    public Retentions(MetadataImage image, long longestMs) {
+        this.image = image;
+        this.longestMs = longestMs;
+    }
+
+    /** The longest retention time of any topic if one had another. */
+    public static long longestWith(MetadataImage image, long topicUid, long retentionMs) {
+        return longest(
+                image,
+                topic -> topic.uid() == topicUid ? retentionMs : topic.config().retentionMs());
+    }
+
+    private static long longest(MetadataImage image, ToLongFunction<Topic> retentionMs) {
+        return image.topics().values().stream().mapToLong(retentionMs).reduce(1, RetentionTimes::longer);
     }
 
     public Retention of(Topic topic) {
@@ -43,11 +61,9 @@ public final class Retentions {
     }
 
     /** A group's subscriptions change, so a retry may have come from any topic. */
-    private long longestSourceMs() {
+    public long longestSourceMs() {
         if (longestMs == 0) {
-            longestMs = image.topics().values().stream()
-                    .mapToLong(topic -> topic.config().retentionMs())
-                    .reduce(1, RetentionTimes::longer);
+            longestMs = longest(image, topic -> topic.config().retentionMs());
         }
         return longestMs;
     }

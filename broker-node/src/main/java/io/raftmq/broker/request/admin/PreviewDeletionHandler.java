@@ -17,6 +17,7 @@ import io.raftmq.client.wire.proto.GroupUsage;
 import io.raftmq.client.wire.proto.TrimPartitionRequest;
 import io.raftmq.client.wire.proto.TrimPartitionResponse;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.RetentionTimes;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class PreviewDeletionHandler implements ApiHandler<TrimPartitionRequest> {
         InvalidRequestException.require(
                 request.getWhatCase() != TrimPartitionRequest.WhatCase.WHAT_NOT_SET, "specify what is to be deleted");
         InvalidRequestException.require(
-                request.getRetentionMs() >= -1 && request.getRetentionBytes() >= -1,
+                request.getRetentionMs() >= -1 && request.getRetentionBytes() >= -1 && request.getRetriesMs() >= 0,
                 "a retention must be -1 (unlimited) or positive");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
@@ -60,6 +61,7 @@ final class PreviewDeletionHandler implements ApiHandler<TrimPartitionRequest> {
             call.fail(ErrorCode.UNKNOWN_TOPIC, "the topic was deleted");
             return null;
         }
+        long retriesMs = shorterRetriesMs(request, image);
         long offset = switch (request.getWhatCase()) {
             case BEFORE_OFFSET -> request.getBeforeOffset();
             case BEFORE_TIME_MS -> offsetForTime(machine, request.getBeforeTimeMs());
@@ -67,8 +69,10 @@ final class PreviewDeletionHandler implements ApiHandler<TrimPartitionRequest> {
                 TopicConfig changed =
                         topic.config().withRetention(request.getRetentionMs(), request.getRetentionBytes());
                 yield leader.leader()
-                        .logStartUnder(new Retentions(image).of(topic.withConfig(changed)), leader.nowMs());
+                        .logStartUnder(new Retentions(image, retriesMs).of(topic.withConfig(changed)), leader.nowMs());
             }
+            case RETRIES_MS ->
+                leader.leader().logStartUnder(new Retentions(image, request.getRetriesMs()).of(topic), leader.nowMs());
             case WHOLE_TOPIC, WHAT_NOT_SET -> machine.endOffset();
         };
         if (offset < 0 || offset > machine.endOffset()) {
@@ -81,11 +85,22 @@ final class PreviewDeletionHandler implements ApiHandler<TrimPartitionRequest> {
         return TrimPartitionResponse.newBuilder()
                 .setLogStartOffset(machine.logStartOffset())
                 .setOffset(offset)
+                .setRetriesMs(retriesMs)
                 .setEndOffset(machine.endOffset())
                 .setTimers(machine.waiting().pendingTimers())
                 .setTransactions(machine.waiting().openTransactions())
                 .addAllGroups(losses(request, offset, leader, topic, image))
                 .build();
+    }
+
+    /** Waiting retries follow the longest retention of any topic. Returns 0 unless the change shortens that. */
+    private static long shorterRetriesMs(TrimPartitionRequest request, MetadataImage image) {
+        if (!request.hasRetentionMs() && !request.hasWholeTopic()) {
+            return 0;
+        }
+        long before = new Retentions(image).longestSourceMs();
+        long after = Retentions.longestWith(image, request.getTopicUid(), request.getRetentionMs());
+        return RetentionTimes.longer(before, after) == after ? 0 : after;
     }
 
     /** Retries can outlive retention, so the time may lie before the queue's start. */
@@ -98,10 +113,10 @@ final class PreviewDeletionHandler implements ApiHandler<TrimPartitionRequest> {
             TrimPartitionRequest request, long offset, LeaderContext leader, Topic topic, MetadataImage image) {
         PartitionMachine machine = leader.machine();
         long deleted = Math.max(0, offset - machine.logStartOffset());
+        boolean byRetention = request.hasRetentionMs() || request.hasRetriesMs();
         Map<String, Long> unread = machine.groups()
-                .unfinishedBelow(
-                        offset, !request.hasRetentionMs(), machine.messages().hasPriorities());
-        if (request.hasRetentionMs()) {
+                .unfinishedBelow(offset, !byRetention, machine.messages().hasPriorities());
+        if (byRetention) {
             leader.leader().parkedLostBelow(offset).forEach((group, parked) -> unread.merge(group, parked, Long::sum));
         }
         Audience.firstVersions(image.groups().values(), topic.name())

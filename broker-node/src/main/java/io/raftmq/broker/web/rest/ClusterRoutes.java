@@ -76,7 +76,9 @@ final class ClusterRoutes {
                 });
         api.change("startScrub", "POST", "/nodes/{node}/scrub", "Starts verifying and repairing a node's files")
                 .with("rate:size", "Bytes read per second; default: the node's scrub.rate")
-                .with("acceptLoss:bool", "Give up corrupt entries that no replica has; their messages are lost")
+                .with(
+                        "acceptLoss:bool",
+                        "Give up corrupt entries that no replica has, and missing or corrupt archived ones; their messages are lost")
                 .status(202)
                 .returns(
                         SCRUB,
