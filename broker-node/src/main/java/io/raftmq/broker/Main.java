@@ -4,6 +4,7 @@ import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.tool.dump.DumpCommand;
 import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.text.Arguments;
+import io.raftmq.client.wire.text.Secrets;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -41,7 +42,16 @@ public final class Main implements Runnable {
             System.err.println(undecodable.get());
             return CommandLine.ExitCode.USAGE;
         }
-        return new CommandLine(new Main())
+        CommandLine line = new CommandLine(new Main());
+        CommandLine.IParameterExceptionHandler standard = line.getParameterExceptionHandler();
+        return line.setParameterExceptionHandler((failure, given) -> {
+                    String shown = Secrets.hideArguments(String.valueOf(failure.getMessage()), given, false);
+                    return standard.handleParseException(
+                            shown.equals(failure.getMessage())
+                                    ? failure
+                                    : new ParameterException(failure.getCommandLine(), shown),
+                            given);
+                })
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .execute(arguments);
     }

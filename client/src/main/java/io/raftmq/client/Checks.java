@@ -146,6 +146,7 @@ final class Checks {
     }
 
     static void hostAndPort(String text) {
+        require(!text.contains("@"), "an address must have the form host:port, without a user or password");
         int colon = text.lastIndexOf(':');
         boolean digits = colon > 0 && text.substring(colon + 1).matches("[0-9]{1,5}");
         if (!digits || Integer.parseInt(text.substring(colon + 1)) > 65_535) {

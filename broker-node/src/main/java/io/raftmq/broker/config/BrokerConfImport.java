@@ -168,6 +168,7 @@ public final class BrokerConfImport {
 
     /** Does not repeat the value: that of an unknown key may be a password. */
     private void note(ConfigFile.Entry entry, String text) {
-        notes.accept(file + ":" + entry.line() + ": " + entry.key() + ": " + text);
+        String key = UnknownKeys.isRecognized(entry.key()) ? entry.key() : entry.shownKey();
+        notes.accept(file + ":" + entry.line() + ": " + key + ": " + text);
     }
 }

@@ -2,6 +2,7 @@ package io.raftmq.broker.config;
 
 import io.raftmq.client.wire.text.ConfigFile;
 import io.raftmq.client.wire.text.FileValue;
+import io.raftmq.client.wire.text.Secrets;
 import io.raftmq.client.wire.text.ValueException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +35,7 @@ final class FileSettings {
     FileSettings(Path file, byte[] content, Map<String, String> environment) {
         this.file = file;
         this.environment = environment;
-        for (ConfigFile.Entry entry : ConfigFile.entries(content)) {
+        for (ConfigFile.Entry entry : withoutFragments(ConfigFile.entries(content), this::place)) {
             ConfigFile.Entry earlier = entries.put(entry.key(), entry);
             if (earlier != null) {
                 warnings.add(at(entry, "is also set on line " + earlier.line() + "; the last value is used"));
@@ -40,19 +43,59 @@ final class FileSettings {
         }
         entries.forEach((key, entry) -> texts.put(
                 key,
-                Setting.of(key)
-                        .or(() -> ListenerSettings.settingOf(key))
+                settingOf(key)
                         .filter(setting -> !environment.containsKey(Setting.environmentName(key)))
                         .map(setting -> value(setting, entry))
                         .orElse("")));
-        for (String assignment : environment.getOrDefault(DEFAULTS, "").split("\\s+", -1)) {
-            String[] parts = assignment.split("=", 2);
-            if (parts.length == 2) {
-                texts.putIfAbsent(parts[0], parts[1]);
-            } else if (!assignment.isEmpty()) {
-                problems.add(DEFAULTS + ": expected key=value, not '" + assignment + "'");
+        for (ConfigFile.Entry word : withoutFragments(defaults(), FileSettings::placeInDefaults)) {
+            if (word.hasSeparator()) {
+                texts.putIfAbsent(word.key(), word.raw());
+            } else {
+                problems.add(DEFAULTS + ": expected key=value, not '" + word.key() + "'");
             }
         }
+    }
+
+    /** The words of {@link #DEFAULTS}, numbered like lines. */
+    private List<ConfigFile.Entry> defaults() {
+        List<ConfigFile.Entry> words = new ArrayList<>();
+        for (String word : environment.getOrDefault(DEFAULTS, "").split("\\s+", -1)) {
+            String[] parts = word.split("=", 2);
+            if (!word.isEmpty()) {
+                words.add(new ConfigFile.Entry(
+                        parts[0], parts.length == 2 ? parts[1] : "", words.size() + 1, parts.length == 2));
+            }
+        }
+        return words;
+    }
+
+    /** An unknown key may be the rest of a secret from the line before. Such entries are reported here, by their place alone. */
+    private List<ConfigFile.Entry> withoutFragments(
+            List<ConfigFile.Entry> all, Function<ConfigFile.Entry, String> place) {
+        List<ConfigFile.Entry> named = new ArrayList<>();
+        boolean afterSecret = false;
+        for (ConfigFile.Entry entry : all) {
+            Optional<Setting> setting = settingOf(entry.key());
+            if (setting.isPresent()
+                    || UnknownKeys.isRecognized(entry.key())
+                    || (entry.isAssignment() && !afterSecret)) {
+                named.add(entry);
+                afterSecret = setting.filter(Setting::isSensitive).isPresent()
+                        || Secrets.appearIn(entry.key() + "=" + entry.raw());
+            } else {
+                problems.add("expected key=value; this key is not shown, since it may be part of a secret: "
+                        + UnknownKeys.explain(entry.key()) + " (" + place.apply(entry) + ")");
+            }
+        }
+        return named;
+    }
+
+    private static Optional<Setting> settingOf(String key) {
+        return Setting.of(key).or(() -> ListenerSettings.settingOf(key));
+    }
+
+    private static String placeInDefaults(ConfigFile.Entry word) {
+        return DEFAULTS + ", word " + word.line();
     }
 
     Map<String, String> texts() {
@@ -84,7 +127,7 @@ final class FileSettings {
             if (isInUse(setting, literal)) {
                 return keepLiteral(setting, entry, literal, null);
             }
-            problems.add(at(entry, String.valueOf(e.getMessage())));
+            problems.add(at(entry, setting.isSensitive() ? e.unquoted() : String.valueOf(e.getMessage())));
             return literal;
         }
         if (value.equals(literal)) {

@@ -39,7 +39,7 @@ public final class LiveKeys {
 
     private LiveKeys() {}
 
-    static boolean isLive(String key) {
+    public static boolean isLive(String key) {
         return isLogLevel(key)
                 || key.equals(Setting.DISK_FULL_POLICY.key())
                 || key.equals(Setting.DEFAULTS_RELEASE.key())

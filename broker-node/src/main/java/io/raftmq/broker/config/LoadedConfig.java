@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param logFileMaxBytes the size at which the log file is rotated; -1 for never
  * @param logFilesKept the number of rotated log files
- * @param values every setting; none is a secret, since keys and passwords are in files of their own
+ * @param values every setting, with secrets hidden
  */
 public record LoadedConfig(
         BrokerConfig config, long logFileMaxBytes, int logFilesKept, List<Value> values, List<String> warnings) {

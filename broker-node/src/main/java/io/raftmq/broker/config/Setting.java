@@ -775,6 +775,25 @@ public enum Setting {
         return doc;
     }
 
+    /** Whether its value is never shown. */
+    boolean isSecret() {
+        return this == TIER_S3_CREDENTIALS_COMMAND;
+    }
+
+    /** Whether it is the path of a file with a secret. */
+    boolean namesSecret() {
+        return this == ACCESS_KEY_FILE || this == CLIENT_TLS_KEY || this == RAFT_TLS_KEY || this == TIER_S3_KEYS_FILE;
+    }
+
+    /** Whether a wrong value is likely to hold a secret, and so is never quoted. */
+    boolean isSensitive() {
+        return isSecret()
+                || namesSecret()
+                || this == TIER_STORE
+                || this == TIER_S3_ENDPOINT
+                || this == TIER_S3_CREDENTIALS_ENDPOINT;
+    }
+
     ValueKind kind() {
         return kind;
     }

@@ -2,6 +2,7 @@ package io.raftmq.broker.config;
 
 import io.raftmq.client.wire.proto.ConfigOrigin;
 import io.raftmq.client.wire.text.Booleans;
+import io.raftmq.client.wire.text.Secrets;
 import io.raftmq.client.wire.text.ValueException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -53,6 +54,11 @@ final class SettingValues {
                     environment.getOrDefault(setting.environmentName(), file.getOrDefault(setting.key(), fallback));
             if (text == null || (text.isBlank() && setting.defaultText().isEmpty())) {
                 problem(setting, "is required (" + setting.kind().description() + ")");
+            } else if (!setting.isSecret() && holdsSensitiveLine(text)) {
+                problem(
+                        setting,
+                        "contains another setting or a private key; check the line's end, and give a key as a file's path");
+                setting.defaultText().ifPresent(standard -> texts.put(setting, standard));
             } else {
                 texts.put(setting, text.strip());
             }
@@ -83,6 +89,15 @@ final class SettingValues {
         SettingValues values = new SettingValues(this, name, defaults);
         listeners.add(values);
         return values;
+    }
+
+    /** After a stray backslash or a missing line break. Such a value would be shown wherever its setting is. */
+    private static boolean holdsSensitiveLine(String text) {
+        return text.contains("PRIVATE KEY-----")
+                || (text.contains("=")
+                        && Secrets.appearIn(text)
+                        && Stream.of(Setting.values())
+                                .anyMatch(other -> other.isSensitive() && text.contains(other.key())));
     }
 
     private void checkListenerKey(String key, Set<String> declared) {
@@ -130,7 +145,9 @@ final class SettingValues {
     }
 
     void problem(Setting setting, String what) {
-        problem(key(setting), what);
+        boolean mayQuoteSecret =
+                !setting.isSensitive() && text(setting).contains("=") && Secrets.appearIn(text(setting));
+        problem(key(setting), mayQuoteSecret ? "'" + Secrets.hide(text(setting)) + "' is not valid" : what);
     }
 
     void problem(String key, String what) {
@@ -160,8 +177,9 @@ final class SettingValues {
                 && setting.defaultText()
                         .filter(fallback -> standard(setting, fallback).equals(text))
                         .isPresent();
-        // A command may contain a secret.
-        String shown = setting == Setting.TIER_S3_CREDENTIALS_COMMAND && !isDefault ? "(hidden)" : text;
+        boolean secret =
+                !isDefault && (setting.isSecret() || (setting.namesSecret() && Secrets.mayBeContent(Path.of(text))));
+        String shown = secret ? Secrets.HIDDEN : Secrets.hide(text);
         return new LoadedConfig.Value(setting, shown, isDefault, sources.getOrDefault(key(setting), ""), key(setting));
     }
 

@@ -1,6 +1,7 @@
 package io.raftmq.broker.config;
 
 import io.raftmq.client.objectstore.KeySettings;
+import io.raftmq.client.objectstore.StoreOptionException;
 import io.raftmq.client.objectstore.StoreSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,7 +60,10 @@ public final class TierSettings {
         try {
             store.check();
         } catch (IllegalArgumentException e) {
-            values.problem(Setting.TIER_STORE, inSettingNames(String.valueOf(e.getMessage())));
+            Setting wrong = e instanceof StoreOptionException invalid
+                    ? Setting.of(inSettingNames(invalid.option())).orElseThrow()
+                    : Setting.TIER_STORE;
+            values.problem(wrong, inSettingNames(String.valueOf(e.getMessage())));
             return;
         }
         if (store.location().matches("(?i)off|none|false|no|on|true|yes|s3|s3:(?!//).*")) {

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Explains a key that is no setting: a typo, or a setting of RocketMQ or Kafka. */
 final class UnknownKeys {
+    private static final String UNKNOWN = "unknown setting";
     private static final String NO_SETTING = "needs no setting: ";
 
     private UnknownKeys() {}
@@ -19,7 +20,7 @@ final class UnknownKeys {
         }
         String lower = key.toLowerCase(Locale.ROOT);
         List<String> known = Stream.of(Setting.values()).map(Setting::key).toList();
-        return "unknown setting"
+        return UNKNOWN
                 + foreign("RocketMQ", ofRocketMq(lower))
                         .or(() -> foreign("Kafka", ofKafka(lower)))
                         .or(() -> Setting.of("node." + lower).map(setting -> "; did you mean " + setting.key() + "?"))
@@ -27,6 +28,13 @@ final class UnknownKeys {
                                         lower.replaceFirst("^raftmq[._]", "").replace('_', '.'), known)
                                 .map(name -> "; did you mean " + name + "?"))
                         .orElse("");
+    }
+
+    /** Whether it is close to a setting's name, and so is no piece of a secret. */
+    static boolean isRecognized(String key) {
+        return key.matches("[\\w.-]+")
+                && (!explain(key).equals(UNKNOWN)
+                        || !ListenerSettings.nameIn(key).isEmpty());
     }
 
     /** The setting that takes the place of a RocketMQ key. */

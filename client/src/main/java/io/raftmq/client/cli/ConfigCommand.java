@@ -9,6 +9,7 @@ import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.ops.Syntax;
 import io.raftmq.client.ops.json.NodeJson;
+import io.raftmq.client.wire.text.Secrets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,7 +88,8 @@ final class ConfigCommand {
         for (String assignment : assignments) {
             String[] parts = assignment.split("=", 2);
             if (parts.length < 2) {
-                throw new IllegalArgumentException("expected KEY=VALUE, not '" + assignment + "'");
+                throw new IllegalArgumentException("expected KEY=VALUE, not '"
+                        + (Secrets.appearIn(String.join(" ", assignments)) ? Secrets.HIDDEN : assignment) + "'");
             } else if (values.put(parts[0].strip(), parts[1]) != null) {
                 throw new IllegalArgumentException(parts[0] + " is given twice");
             }

@@ -3,6 +3,7 @@ package io.raftmq.client.cli;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.wire.Printable;
+import io.raftmq.client.wire.text.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,7 +27,12 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
     public int handleParseException(ParameterException failure, String[] args) {
         CommandLine command = failure.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println("raftmq: " + Printable.line(failure.getMessage()));
+        // A surplus argument of a user command is most likely a password.
+        boolean surplusOfUser = failure instanceof CommandLine.UnmatchedArgumentException
+                && command.getParent() != null
+                && command.getParent().getCommand() instanceof UserCommand;
+        err.println("raftmq: "
+                + Printable.line(Secrets.hideArguments(String.valueOf(failure.getMessage()), args, surplusOfUser)));
         CommandLine.UnmatchedArgumentException.printSuggestions(failure, err);
         if (String.valueOf(failure.getMessage()).startsWith("Missing required subcommand")) {
             err.print(command.getHelp().commandList());

@@ -1,6 +1,7 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.wire.text.PasswordFile;
+import io.raftmq.client.wire.text.Secrets;
 import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +28,8 @@ final class Passwords {
         String given = file != null ? read(file) : System.getenv("RAFTMQ_PASSWORD");
         if (given == null || given.isEmpty()) {
             throw new IllegalArgumentException(
-                    "the password of user " + user + " is missing: set RAFTMQ_PASSWORD or use --password-file FILE");
+                    "the password of user " + user.replaceFirst("(?s):.+", ":" + Secrets.HIDDEN)
+                            + " is missing: set RAFTMQ_PASSWORD or use --password-file FILE");
         }
         return given.toCharArray();
     }

@@ -4,6 +4,7 @@ import io.raftmq.client.ClientOptions;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.ops.json.Json;
+import io.raftmq.client.wire.text.Secrets;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,7 @@ final class ProfileCommand {
         List<Object> rows = new ArrayList<>();
         for (String name : root.profiles().names()) {
             Map<String, String> options = root.profiles().read(name);
+            options.replaceAll((key, value) -> Secrets.hide(value));
             table.row(name, options);
             rows.add(Json.map("name", name, "options", options));
         }

@@ -52,14 +52,16 @@ record Profiles(Path directory) {
             String key = entry.key();
             String place = file(name) + ", line " + entry.line();
             if (!KEYS.contains(key)) {
-                throw new IllegalArgumentException(place + ": unknown key '" + key + "'; the keys are " + KEYS);
+                throw new IllegalArgumentException(
+                        place + ": unknown key '" + entry.shownKey() + "'; the keys are " + KEYS);
             }
+            boolean isPath = key.startsWith("tls-") || key.endsWith("-file");
             try {
-                boolean isPath = key.startsWith("tls-") || key.endsWith("-file");
                 String value = FileValue.read(entry.raw(), isPath, System.getenv());
                 options.put(key, key.equals("tls") && !value.isEmpty() ? String.valueOf(Booleans.parse(value)) : value);
             } catch (ValueException e) {
-                throw new IllegalArgumentException(place + ": " + key + ": " + e.getMessage(), e);
+                throw new IllegalArgumentException(
+                        place + ": " + key + ": " + (isPath ? e.unquoted() : e.getMessage()));
             }
         }
         return options;

@@ -11,14 +11,15 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Runs a shell command that prints keys as JSON. It shares this process's standard error. */
+/** Runs a shell command that prints keys as JSON. Its standard error may quote the command, so only a terminal gets it, for prompts. */
 record CommandKeys(String command, Duration timeout) implements KeySource {
     private static final int MAX_BYTES = 64 << 10;
 
     @Override
     public AccessKeys read() throws IOException {
         Process process = new ProcessBuilder("/bin/sh", "-c", command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .redirectError(
+                        System.console() == null ? ProcessBuilder.Redirect.DISCARD : ProcessBuilder.Redirect.INHERIT)
                 .start();
         FutureTask<String> output = new FutureTask<>(() -> output(process)); // reading a pipe has no timeout
         Thread reader = new Thread(output, "credentials-command");

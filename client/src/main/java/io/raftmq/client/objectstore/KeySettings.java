@@ -1,5 +1,6 @@
 package io.raftmq.client.objectstore;
 
+import io.raftmq.client.wire.text.Secrets;
 import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,6 +28,9 @@ public record KeySettings(
     public KeySource open(Map<String, String> environment, String region, Duration timeout) throws IOException {
         String name = checkedSource();
         boolean local = isLocal(name);
+        if (file != null) {
+            Secrets.requirePath(file, "file of --s3-keys-file");
+        }
         RoleKeys roles = new RoleKeys(environment, endpoint, timeout);
         KeySource keys = switch (name) {
             case "env" ->
@@ -54,16 +58,22 @@ public record KeySettings(
 
     String checkedSource() {
         String name = source != null ? source : file != null ? "file" : command != null ? "command" : "env";
-        require(name.equals("file") == (file != null), "--s3-credentials file and --s3-keys-file go together");
+        require(
+                name.equals("file") == (file != null),
+                "--s3-credentials",
+                "--s3-credentials file and --s3-keys-file go together");
         require(
                 name.equals("command") == (command != null),
+                source != null ? "--s3-credentials" : "--s3-credentials-command",
                 "--s3-credentials command and --s3-credentials-command go together");
 
         require(
                 endpoint == null || (!isLocal(name) && command == null),
+                "--s3-credentials-endpoint",
                 "--s3-credentials-endpoint needs --s3-credentials web-identity, container or instance");
         require(
                 name.matches("env|file|web-identity|container|instance|command"),
+                "--s3-credentials",
                 "--s3-credentials must be env, file, web-identity, container, instance or command");
         return name;
     }
@@ -72,9 +82,9 @@ public record KeySettings(
         return source.equals("env") || source.equals("file");
     }
 
-    private static void require(boolean holds, String otherwise) {
+    private static void require(boolean holds, String option, String otherwise) {
         if (!holds) {
-            throw new IllegalArgumentException(otherwise);
+            throw new StoreOptionException(option, otherwise);
         }
     }
 }

@@ -3,10 +3,12 @@ package io.raftmq.client.objectstore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.davidmoten.aws.lw.client.xml.XmlElement;
+import io.raftmq.client.wire.text.Secrets;
 import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
 import java.net.ProxySelector;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -97,11 +99,15 @@ final class RoleKeys {
 
     private URI address(String variable, Supplier<String> standard) {
         String url = endpoint != null ? endpoint : variable(variable).orElseGet(standard);
+        String problem = (endpoint != null ? "--s3-credentials-endpoint" : variable) + " must be an http or https URL";
         if (!url.matches("https?://[^/@?#\\s]+(/\\S*)?")) {
-            throw new IllegalArgumentException(
-                    (endpoint != null ? "--s3-credentials-endpoint" : variable) + " must be an http or https URL");
+            throw new IllegalArgumentException(problem);
         }
-        return URI.create(url);
+        try {
+            return new URI(url);
+        } catch (URISyntaxException e) { // its message shows the URL, which may hold a token
+            throw new IllegalArgumentException(problem + ": " + e.getReason());
+        }
     }
 
     private Optional<String> variable(String name) {
@@ -123,6 +129,7 @@ final class RoleKeys {
     }
 
     private static String text(Path file) throws IOException {
+        Secrets.requirePath(file, "token file");
         return TextFiles.decode(TextFiles.bytes(file, MAX_BYTES)).strip();
     }
 }

@@ -38,11 +38,12 @@ public record S3Address(String location, String server, String bucketPath, Strin
         Matcher store = LOCATION.matcher(location);
         if (!store.matches()) {
             throw new IllegalArgumentException(
-                    location + " is not s3://BUCKET/PREFIX; use letters, digits and . _ = - only");
+                    "the store is not s3://BUCKET/PREFIX; use letters, digits and . _ = - only, and put access keys in --s3-keys-file");
         }
         Matcher url = ENDPOINT.matcher(endpoint.toLowerCase(Locale.ROOT));
         if (!url.matches()) {
-            throw new IllegalArgumentException("--s3-endpoint must be https://HOST[:PORT] or http://HOST[:PORT]");
+            throw new StoreOptionException(
+                    "--s3-endpoint", "--s3-endpoint must be https://HOST[:PORT] or http://HOST[:PORT]");
         }
         String bucket = store.group(1);
         String host = url.group(2).contains("_") ? numeric(url.group(1), url.group(2), resolver) : url.group(2);
@@ -51,10 +52,12 @@ public record S3Address(String location, String server, String bucketPath, Strin
             case "auto" -> VIRTUAL_HOSTS.matcher(host).matches() && bucket.matches(LABEL);
             case "path" -> false;
             case "virtual" -> true;
-            default -> throw new IllegalArgumentException("--s3-addressing must be auto, path or virtual");
+            default ->
+                throw new StoreOptionException("--s3-addressing", "--s3-addressing must be auto, path or virtual");
         };
         if (virtual && (host.matches("[0-9.]+|\\[.*") || !bucket.matches(LABEL + "(\\." + LABEL + ")*"))) {
-            throw new IllegalArgumentException(bucket + "." + host + " is not a host name: use --s3-addressing path");
+            throw new StoreOptionException(
+                    "--s3-addressing", bucket + "." + host + " is not a host name: use --s3-addressing path");
         }
         // The Host header has no default port, so the signed host must not either.
         String port = url.group(3) == null || url.group(3).equals(url.group(1).equals("https://") ? ":443" : ":80")
@@ -70,7 +73,8 @@ public record S3Address(String location, String server, String bucketPath, Strin
     /** Container names often have underscores, which the JDK's HTTP client does not take in a URL. */
     private static String numeric(String scheme, String host, Resolver resolver) {
         if (scheme.equals("https://")) {
-            throw new IllegalArgumentException(
+            throw new StoreOptionException(
+                    "--s3-endpoint",
                     "--s3-endpoint: no certificate is valid for " + host + "; use a name without an underscore");
         }
         try {

@@ -1,5 +1,6 @@
 package io.raftmq.client.objectstore;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ public record StoreSettings(
         return location.startsWith("s3://");
     }
 
-    /** Throws {@link IllegalArgumentException} for invalid settings. Reads no file and looks up no host. */
+    /** Throws {@link IllegalArgumentException} for invalid settings. Reads no keys and looks up no host. */
     public void check() {
         if (isS3()) {
             if (endpoint.isEmpty()) {
@@ -25,16 +26,19 @@ public record StoreSettings(
             }
             S3Address.of(location, endpoint, addressing, host -> InetAddress.getLoopbackAddress());
             keys.checkedSource();
-        } else if (location.isBlank() || location.contains("://")) {
-            throw new IllegalArgumentException(
-                    "the store must be a directory or s3://BUCKET/PREFIX, not '" + location + "'");
+        } else if (location.isBlank() || location.contains("://") || hasAccessKeys()) {
+            throw new IllegalArgumentException("the store must be a directory or s3://BUCKET/PREFIX");
         } else if (keys.source() != null
                 || keys.command() != null
                 || keys.endpoint() != null
                 || !addressing.equals("auto")) {
-            throw new IllegalArgumentException(
-                    "the S3 options need a store like s3://BUCKET/PREFIX, not '" + location + "'");
+            throw new IllegalArgumentException("the S3 options need a store like s3://BUCKET/PREFIX");
         }
+    }
+
+    /** A URL with access keys and a broken scheme would otherwise become a directory, whose name is shown everywhere. */
+    private boolean hasAccessKeys() {
+        return location.matches("(?s)[^/]{2,}:.+@.*") && !new File(location).exists();
     }
 
     public ObjectStore open(Map<String, String> environment) throws IOException {

@@ -8,6 +8,7 @@ import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Rights;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Caller;
+import io.raftmq.broker.config.LiveKeys;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterConfigRequest;
 import io.raftmq.client.wire.proto.AlterQuotaRequest;
@@ -19,6 +20,7 @@ import io.raftmq.client.wire.proto.PromoteSiteRequest;
 import io.raftmq.client.wire.proto.RebalanceRequest;
 import io.raftmq.client.wire.proto.RestoreMetadataRequest;
 import io.raftmq.client.wire.proto.ScrubRequest;
+import io.raftmq.client.wire.text.Secrets;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.ArrayList;
@@ -92,6 +94,11 @@ final class AuditedApis {
                             ? ""
                             : " (new signing secret)");
             user.clearVerifier().clearSigningSecret().clearSealedSecret().clearReplacesSealedSecret();
+        } else if (shown instanceof AlterConfigRequest.Builder config) {
+            // Only the values of live settings are known not to be secrets. A refused change is recorded too.
+            config.getChangesBuilderList().stream()
+                    .filter(change -> !LiveKeys.isLive(change.getKey()))
+                    .forEach(change -> change.setValue(Secrets.HIDDEN));
         } else if (shown instanceof CreateTopicRequest.Builder topic) {
             topic.clearCreation();
         } else if (shown instanceof RebalanceRequest.Builder rebalance) {

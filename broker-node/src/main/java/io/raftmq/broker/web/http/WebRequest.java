@@ -101,7 +101,9 @@ public final class WebRequest {
             return tree;
         } catch (IOException e) {
             throw HttpError.badRequest("the body is not valid JSON: "
-                    + (e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage()));
+                    + (e instanceof JsonProcessingException json
+                            ? withoutToken(json.getOriginalMessage())
+                            : e.getMessage()));
         }
     }
 
@@ -167,5 +169,10 @@ public final class WebRequest {
 
     Received received() {
         return received;
+    }
+
+    /** An unquoted word in the body may be a password. */
+    private static String withoutToken(String problem) {
+        return problem.replaceFirst("(?<=Unrecognized token) '[^']*'", "");
     }
 }

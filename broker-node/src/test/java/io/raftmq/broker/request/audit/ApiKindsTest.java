@@ -3,6 +3,7 @@ package io.raftmq.broker.request.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.AlterConfigRequest;
 import io.raftmq.client.wire.proto.ScrubRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -47,5 +48,15 @@ class ApiKindsTest {
 
     private static List<String> apis(String names) {
         return List.of(names.strip().split("\\s+", -1));
+    }
+
+    @Test
+    void theAuditLogShowsOnlyTheValuesOfLiveSettings() {
+        AlterConfigRequest.Builder request = AlterConfigRequest.newBuilder();
+        request.addChangesBuilder().setKey("tier.s3.credentials-command").setValue("hunter2");
+        request.addChangesBuilder().setKey("log.level").setValue("debug");
+        assertThat(AuditedApis.details(request.build()))
+                .contains("credentials-command", "debug")
+                .doesNotContain("hunter2");
     }
 }

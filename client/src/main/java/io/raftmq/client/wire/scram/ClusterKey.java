@@ -2,6 +2,7 @@ package io.raftmq.client.wire.scram;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.raftmq.client.wire.text.Secrets;
 import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -56,6 +57,7 @@ public final class ClusterKey {
      * @throws IOException if it cannot be read, is not such a file, or if everybody on the machine may read it
      */
     public static List<char[]> read(Path file) throws IOException {
+        Secrets.requirePath(file, "key file");
         refuseIfOpen(file);
         List<String> keys = TextFiles.decode(TextFiles.bytes(file, MAX_FILE_BYTES))
                 .lines()

@@ -7,12 +7,22 @@ import java.util.regex.Pattern;
 
 /** Splits the text of a properties file into entries with line numbers. {@link FileValue} interprets the values. */
 public final class ConfigFile {
-    private static final Pattern ENTRY = Pattern.compile("((?:\\\\.|[^\\s=:\\\\])*+)\\s*+[=:]?(.*)", Pattern.DOTALL);
+    private static final Pattern ENTRY = Pattern.compile("((?:\\\\.|[^\\s=:\\\\])*+)\\s*+([=:]?)(.*)", Pattern.DOTALL);
 
     private ConfigFile() {}
 
     /** An entry, whose {@code raw} is the text after the separator, with its leading spaces, escapes, quotes and comment. */
-    public record Entry(String key, String raw, int line) {}
+    public record Entry(String key, String raw, int line, boolean hasSeparator) {
+        /** Whether it looks like NAME=VALUE. Otherwise its key may be a piece of a secret that was broken across lines. */
+        public boolean isAssignment() {
+            return hasSeparator && key.matches("[\\w.-]+") && !raw.matches("[=\\s]*");
+        }
+
+        /** For a message about an unknown key. */
+        public String shownKey() {
+            return isAssignment() ? key : Secrets.HIDDEN;
+        }
+    }
 
     public static List<Entry> entries(byte[] bytes) {
         List<String> lines = TextFiles.decode(bytes).lines().toList();
@@ -30,7 +40,11 @@ public final class ConfigFile {
             }
             Matcher entry = ENTRY.matcher(joined.append(line));
             if (!joined.isEmpty() && entry.matches()) {
-                entries.add(new Entry(FileValue.unescape(entry.group(1)), entry.group(2), number));
+                entries.add(new Entry(
+                        FileValue.unescape(entry.group(1)),
+                        entry.group(3),
+                        number,
+                        !entry.group(2).isEmpty()));
             }
         }
         return entries;

@@ -93,7 +93,10 @@ public final class FileValue {
             String name = variable.group(1) != null ? variable.group(1) : variable.group(2);
             String replacement = environment.getOrDefault(name, "");
             if (replacement.isEmpty()) {
-                throw new ValueException(value, "uses the environment variable " + name + ", which is not set");
+                throw new ValueException(
+                        value,
+                        "uses an environment variable that is not set",
+                        "uses the environment variable " + name + ", which is not set");
             }
             return Matcher.quoteReplacement(replacement);
         });

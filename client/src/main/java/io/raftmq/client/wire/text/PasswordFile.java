@@ -18,6 +18,7 @@ public record PasswordFile(String password, boolean hadBom) {
 
     /** @throws IOException naming the file and the cause */
     public static PasswordFile read(Path file) throws IOException {
+        Secrets.requirePath(file, "password file");
         byte[] bytes = firstLine(file);
         String password = TextFiles.decode(bytes).lines().findFirst().orElse("");
         if (password.isEmpty()) {

@@ -49,6 +49,9 @@ public final class TextFiles {
         } else if (Files.isDirectory(file)) {
             reason = "it is a directory";
         }
+        if (Secrets.appearIn(file.toString())) {
+            return new IOException(Secrets.hide(file.toString()) + " cannot be read; give a file's path");
+        }
         return new IOException(file + " cannot be read: " + reason, cause);
     }
 

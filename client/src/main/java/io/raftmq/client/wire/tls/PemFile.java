@@ -1,5 +1,6 @@
 package io.raftmq.client.wire.tls;
 
+import io.raftmq.client.wire.text.Secrets;
 import io.raftmq.client.wire.text.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -81,6 +82,7 @@ public final class PemFile {
      * @param publicKey the certificate's, which gives the algorithm and its parameters
      */
     public static PrivateKey key(Path file, PublicKey publicKey) throws IOException {
+        Secrets.requirePath(file, "private key file");
         byte[] bytes = TextFiles.bytes(file, MAX_BYTES);
         if (KeyStoreFile.matches(bytes)) {
             return KeyStoreFile.open(file, bytes).key();

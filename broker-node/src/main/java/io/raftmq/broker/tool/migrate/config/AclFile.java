@@ -88,8 +88,9 @@ final class AclFile {
                     .compose(new StringReader(text.replaceAll("[\\x80-\\x84\\x86-\\x9f]", TextFiles.UNDECODABLE)));
         } catch (MarkedYAMLException e) {
             // The exception's own message quotes the line.
-            String problem =
-                    e.getProblem().replaceFirst("(undefined (alias|tag handle)).*", "$1; put the value in quotes");
+            String problem = e.getProblem()
+                    .replaceFirst("(undefined (alias|tag handle)).*", "$1; put the value in quotes")
+                    .replaceFirst("(?s), but found.*|(?<=escape character).*", "");
             throw new IOException(file + ":" + (e.getProblemMark().getLine() + 1) + ": not valid YAML: " + problem);
         } catch (YAMLException e) {
             throw new IOException(file + ": not valid YAML: " + e.getMessage(), e);
