@@ -216,6 +216,25 @@ class TakeoverTest {
     }
 
     @Test
+    void aRetryThatBecameACopyIsNoDeadLetterWhileTheGroupCatchesUp() {
+        p.produce(1);
+        p.receive(1);
+        trimAll();
+        p.produce(1);
+        p.receive(1);
+        classic(ClassicAction.CLASSIC_QUERY, 0);
+
+        assertThat(p.committed(p.leader.adoption().removeResent(GROUP, List.of(0L), p.now)))
+                .isOne();
+        restart();
+
+        assertThat(pull(10)).containsExactly(1L);
+        assertThat(LedgerChecks.parts(p.machine, GROUP, p.now)).hasToString("{COMMITTED=2}");
+        assertThat(p.machine.deadLetters().scan(GROUP, 0, 10)).isEmpty();
+        assertThat(p.machine.trimmableRaftIndex()).isGreaterThan(1);
+    }
+
+    @Test
     void onlyConsumedCopiesFollowTheRetryTopicsOwnRetention() {
         p.produce(2);
         p.produce(2);

@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,11 +174,44 @@ public final class DeadLetterDecider {
         } else {
             counts.dropped += found.size();
         }
-        // With a cursor, a Resend record would deliver a copied message a second time.
-        boolean copied =
-                removal == Removal.COPIED && group.cursor() == ConsumerGroup.NOT_STARTED && pipeline.keepsLedgers();
-        PartitionRecord record = resend || copied ? new Resend(group.number(), found) : new Drop(group.number(), found);
-        return new Decision.Await<>(leave(group, found, pipeline.append(record, time)), found.size());
+        List<PartitionRecord> records = removal == Removal.COPIED && pipeline.keepsLedgers()
+                ? copied(group, found)
+                : List.of(resend ? new Resend(group.number(), found) : new Drop(group.number(), found));
+        return new Decision.Await<>(leave(group, found, pipeline.appendTogether(records, time)), found.size());
+    }
+
+    /** Removes letters whose messages now count as committed. With a cursor a Resend record makes them outstanding, so they are dismissed in its entry. */
+    private List<PartitionRecord> copied(ConsumerGroup group, List<Letter> letters) {
+        if (group.cursor() == ConsumerGroup.NOT_STARTED) {
+            return List.of(new Resend(group.number(), letters));
+        }
+        Map<Long, Letter> finished = new TreeMap<>();
+        List<Letter> others = new ArrayList<>();
+        for (Letter letter : letters) {
+            long offset = letter.offset();
+            boolean isFinished = stories.isReached(group, offset)
+                    && group.outstanding().within(offset, offset + 1).isEmpty();
+            if (!isFinished || finished.putIfAbsent(offset, letter) != null) {
+                others.add(letter);
+            }
+        }
+        List<PartitionRecord> records = new ArrayList<>();
+        if (!finished.isEmpty()) {
+            List<OffsetRange> ranges = finished.keySet().stream()
+                    .map(offset -> new OffsetRange(offset, 1))
+                    .toList();
+            records.add(new Resend(
+                    group.number(),
+                    finished.values().stream()
+                            .sorted(Comparator.comparingLong(Letter::number))
+                            .toList()));
+            records.add(new LedgerRecord.Dismiss(
+                    group.number(), Disposition.COMMITTED, LeaseDecider.relative(ranges, group.cursor())));
+        }
+        if (!others.isEmpty()) {
+            records.add(new Drop(group.number(), others));
+        }
+        return records;
     }
 
     /** Forgets letters that are older than the group keeps them; a thousand at most. */

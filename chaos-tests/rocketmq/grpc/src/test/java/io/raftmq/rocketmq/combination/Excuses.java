@@ -34,7 +34,7 @@ record Excuses(Timeline timeline, Workload workload) {
 
     /**
      * After a takeover, an outstanding message whose retention is over reaches a classic consumer through the retry topic. It loses
-     * its place in the order, and still counts as dead-lettered if the group had other outstanding messages to read.
+     * its place in the order.
      */
     boolean cameAsCopy(TrackedMessage message) {
         return workload.plan.has(Feature.RETENTION)

@@ -209,7 +209,7 @@ final class GroupChecks {
                 case COMMITTED -> plan.anyConsumer(ConsumerKind::commitsOffsets);
                 case FILTERED -> !workload.wants(message);
                 case EXPIRED -> message.kind == Kind.EXPIRING;
-                case DEAD_LETTERED -> isDead(message) || excuses.cameAsCopy(message);
+                case DEAD_LETTERED -> isDead(message);
                 case DELETED_BY_RETENTION -> plan.has(Feature.RETENTION);
                 // A reset to the earliest message passes the retries that have outlived their retention.
                 case SKIPPED -> plan.has(Feature.RETENTION) && plan.has(Feature.RESET);
