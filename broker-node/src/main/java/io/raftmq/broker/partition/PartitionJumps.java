@@ -25,20 +25,22 @@ public final class PartitionJumps {
         return entry(false);
     }
 
-    /** @param reusesOffsets whether to record that messages at the end may be lost, which needs feature level 4 */
+    /** @param reusesOffsets whether to record that messages at the end may be lost, as at feature level 5 */
     public static ByteBuffer entry(boolean reusesOffsets) {
-        return entry(reusesOffsets, Map.of(), 0);
+        return entry(reusesOffsets, true, Map.of(), 0);
     }
 
     /**
+     * @param keepsLowestCut whether the offsets that a recent recovery reused stay in doubt, which needs feature level 5
      * @param rewind where all classic groups resume; empty if they stay
      * @param pausedMs the time of the copy's last entry, from which deadlines pause until it has a leader; 0 if they do not
      */
-    public static ByteBuffer entry(boolean reusesOffsets, Map<String, Long> rewind, long pausedMs) {
+    public static ByteBuffer entry(
+            boolean reusesOffsets, boolean keepsLowestCut, Map<String, Long> rewind, long pausedMs) {
         EntryBuilder entry = new EntryBuilder(0, 0, 0);
         entry.add(new PartitionRecord.SkipNumbers(NUMBERS));
         if (reusesOffsets) {
-            entry.add(new RestoreRecord.ReuseOffsets());
+            entry.add(keepsLowestCut ? new RestoreRecord.ReuseOffsetsAgain() : new RestoreRecord.ReuseOffsets());
         }
         if (pausedMs > 0) {
             entry.add(new RestoreRecord.PauseDeadlines(pausedMs));

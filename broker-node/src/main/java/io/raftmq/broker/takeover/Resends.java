@@ -179,7 +179,7 @@ public final class Resends implements AutoCloseable {
                     remove(copied, taken -> offered(true));
                 });
             } else if (offset >= leader.machine().endOffset()) {
-                call.fail(ErrorCode.OFFSET_OUT_OF_RANGE, "the partition ends before offset " + offset);
+                leader.refuseOutOfRange(call, "the partition ends before offset " + offset);
             } else if (offset < leader.machine().logStartOffset()) {
                 call.fail(RetryCopies.gone(offset).failure());
             } else {

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.broker.partition.model.group.ClassicMarks;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.ResetFollowers;
 import io.raftmq.broker.partition.model.group.SendBacks;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,9 +29,22 @@ public final class ClassicNoteSamples {
             .withSendBacks(SendBacks.NONE.with(RETRY).with(DEAD_LETTER));
 
     private static final Map<String, ClassicQueue> SAMPLES = Map.of(
-            "plain", new ClassicQueue(40, 1, false, "", ClassicMarks.NONE),
-            "reset", new ClassicQueue(40, 1, true, "10.0.0.1@one", ClassicMarks.NONE),
-            "marks", new ClassicQueue(40, 1, false, "10.0.0.1@one", ALL_MARKS));
+            "plain",
+            new ClassicQueue(40, 1, false, "", ClassicMarks.NONE),
+            "reset",
+            new ClassicQueue(40, 1, true, "10.0.0.1@one", ClassicMarks.NONE),
+            "positions",
+            new ClassicQueue(
+                    40,
+                    1,
+                    false,
+                    "10.0.0.1@one",
+                    ClassicMarks.NONE
+                            .withFirstPulled(7)
+                            .withFollowers(new ResetFollowers(1, 90, 1_700_000_000_000L, List.of(255, -2)))
+                            .withUnrenewed(Map.of(-3, 25_000L))),
+            "marks",
+            new ClassicQueue(40, 1, false, "10.0.0.1@one", ALL_MARKS));
 
     private ClassicNoteSamples() {}
 

@@ -104,6 +104,8 @@ final class RandomPartitionLog {
         commit(Integer.MAX_VALUE);
         p.machine.stopLeading();
         p.term += PartitionJumps.TERMS;
+        append(PartitionJumps.entry(true, false, Map.of(), 0));
+        p.term++;
         append(PartitionJumps.entry(true));
         p.term++;
         append(PartitionJumps.entryAfterRestore(p.now, Map.of()));

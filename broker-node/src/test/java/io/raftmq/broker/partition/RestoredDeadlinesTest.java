@@ -61,7 +61,7 @@ class RestoredDeadlinesTest {
         begin(4 * HOUR);
         p.machine.stopLeading();
         p.term += PartitionJumps.TERMS;
-        p.commit(PartitionJumps.entry(true, Map.of(), p.machine.groupTimeMs()), p.term);
+        p.commit(PartitionJumps.entry(true, true, Map.of(), p.machine.groupTimeMs()), p.term);
         pass(AWAY);
         pass(HOUR - 1);
         assertKept(1);

@@ -55,6 +55,9 @@ public final class FeatureLevel {
     /** From here on classic RocketMQ clients can consume in POP mode. */
     public static final int POP = 4;
 
+    /** From here on a partition stores where a classic group began, which clients have followed a reset, for how long a lock has not been renewed, and the lowest offset that recent recoveries have reused. */
+    public static final int CLASSIC_POSITIONS = 5;
+
     /** From here on users can have a signing secret. */
     public static final int SIGNING_SECRETS = 3;
 

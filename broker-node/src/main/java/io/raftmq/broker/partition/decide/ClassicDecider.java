@@ -1,8 +1,8 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.FormerOwners.Client;
 import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
-import io.raftmq.broker.partition.model.QueueAge;
 import io.raftmq.broker.partition.model.group.ClassicMarks;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -12,6 +12,7 @@ import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicFilters;
+import io.raftmq.client.wire.proto.ClassicOrigin;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ReadFence;
@@ -37,13 +38,14 @@ public final class ClassicDecider {
     private final TakeoverDecider takeover;
     private final LostPositions lost;
 
-    private final QueueLocks locks = new QueueLocks();
+    private final QueueLocks locks;
+    private final FormerOwners formerOwners;
+    private final FirstPulls firstPulls;
 
     /** The groups whose filters read side by side. */
     private final Map<String, FilterPositions> splits = new HashMap<>();
 
     private final StaleCommits stale = new StaleCommits();
-    private final FormerOwners formerOwners = new FormerOwners();
 
     /** The offset of each group's last pull, least recent first. Only tools read it. */
     private final Map<String, Long> pulled = new LinkedHashMap<>(2, 0.75f, true);
@@ -66,6 +68,9 @@ public final class ClassicDecider {
         this.opener = opener;
         this.takeover = takeover;
         this.lost = new LostPositions(applied);
+        this.locks = new QueueLocks(pipeline, applied);
+        this.formerOwners = new FormerOwners(pipeline, applied);
+        this.firstPulls = new FirstPulls(pipeline, applied, reads, lost);
     }
 
     /**
@@ -97,7 +102,7 @@ public final class ClassicDecider {
         noteReader(request, queue, now);
         FilterPositions split = request.hasFilters() ? split(name, request.getFilters(), queue) : null;
         if (request.getMovedFrom() > 0 && pipeline.keepsLedgers()) { // marks came with the same feature level
-            stale.moved(request);
+            stale.moved(name, request.getFilters().getOwn(), request.getConnection());
             queue = queue.with(
                     queue.marks().withMovedFrom(Math.max(queue.marks().movedFrom(), request.getMovedFrom())));
             store(name, queue, version, now);
@@ -108,27 +113,59 @@ public final class ClassicDecider {
                                 ? queue
                                 : split.view(queue, request.getFilters().getOwn(), false));
             }
-            if (split == null || queue.offset() > queue.marks().movedFrom()) {
+            if ((split == null && !FormerOwners.hasOtherFollowers(Client.of(request), queue, now.groupMs()))
+                    || queue.offset() > queue.marks().movedFrom()) {
                 queue = queue.with(queue.marks().withMovedFrom(0));
             }
-        } else if (queue.marks().movedFrom() > 0
-                && request.getAction() == ClassicAction.CLASSIC_QUERY
+        } else if (request.getAction() == ClassicAction.CLASSIC_QUERY
                 && !request.getConnection().isEmpty()) {
-            stale.queried(request);
+            queue = takeQueue(request, queue, version, now);
         }
         if (split != null) {
             return decideSplit(request, split, queue, version, now);
         }
         String client = request.getClientId();
         return switch (request.getAction()) {
-            case CLASSIC_QUERY -> pipeline.afterAll(formerOwners.view(name, client, queue));
+            case CLASSIC_QUERY -> pipeline.afterAll(FormerOwners.view(request, queue, now.groupMs()));
             case CLASSIC_ADVANCE, CLASSIC_SEEK, CLASSIC_OVERWRITE -> commit(request, queue, version, now);
             case CLASSIC_LOCK ->
                 store(name, locks.take(name, queue, client, QueueLocks.WHOLE_QUEUE, now.leadingMs()), version, now);
-            case CLASSIC_UNLOCK -> store(name, QueueLocks.release(queue, client), version, now);
+            case CLASSIC_UNLOCK -> store(name, locks.release(queue, client), version, now);
             case CLASSIC_RESUME, CLASSIC_SENT_BACK, UNRECOGNIZED ->
                 Checks.refusal("unknown action " + request.getActionValue());
         };
+    }
+
+    /** A consumer that takes a queue by asking for its offset has no earlier position. */
+    private ClassicQueue takeQueue(ClassicQueueRequest query, ClassicQueue queue, long version, Now now) {
+        if (queue.marks().movedFrom() > 0) {
+            stale.queried(query);
+        }
+        ClassicQueue next = formerOwners.refresh(queue, query.getRecreated(), now.groupMs());
+        if (mayBeNative(query.getClientId(), version) || !FormerOwners.isUnlisted(Client.of(query), next)) {
+            return queue;
+        }
+        next = FormerOwners.admit(Client.of(query), next);
+        store(query.getGroup(), next, version, now);
+        return next;
+    }
+
+    /** Whether the request should be repeated with its client's id. */
+    public static boolean needsClientId(ClassicQueueRequest request, ClassicQueue outcome, long groupMs) {
+        return request.getClientId().isEmpty()
+                && request.getAction() != ClassicAction.CLASSIC_OVERWRITE
+                && FormerOwners.checksAll(outcome, groupMs);
+    }
+
+    /** Stores how far overdue locks are from expiring. Returns whether there are locks to look at again. */
+    public boolean ageLocks(Now now) {
+        if (pipeline.refused() != null) {
+            return true;
+        }
+        for (String name : locks.overdueGroups(now.leadingMs())) {
+            store(name, locks.age(name, find(name), now.leadingMs()), 0, now);
+        }
+        return locks.watchesAny();
     }
 
     private static ClassicQueue sentBack(ClassicQueueRequest request, ClassicQueue queue) {
@@ -223,7 +260,7 @@ public final class ClassicDecider {
                     next = locks.take(name, next, client, own, now.leadingMs());
                 }
             }
-            case CLASSIC_UNLOCK -> next = QueueLocks.release(next, client);
+            case CLASSIC_UNLOCK -> next = locks.release(next, client);
             case CLASSIC_ADVANCE, CLASSIC_SEEK -> {
                 if (own != 0 && !client.isEmpty() && queue.holder().equals(client)) {
                     // A lock from before the split keeps all filters out, until it becomes that of its holder's filter.
@@ -304,11 +341,11 @@ public final class ClassicDecider {
             // The split is over, and the client may have come this far with another filter.
             next = next.resetTo(queue.offset());
         } else if (queue.marks().split()) {
-            formerOwners.fenceAllBut(name, request.getClientId());
+            next = formerOwners.fenceAllBut(request, next, now.groupMs());
+        } else if (!queue.resetPending()) {
+            next = formerOwners.refresh(next, request.getRecreated(), now.groupMs());
         }
-        if (push
-                && queue.offset() != CommittedOffset.NONE
-                && formerOwners.isStale(name, request.getClientId(), offset, queue.offset())) {
+        if (FormerOwners.isStale(request, next, now.groupMs())) {
             offset = Math.max(queue.offset(), start);
         }
         boolean ignored = next.resetPending() || (push && offset < queue.offset());
@@ -350,8 +387,13 @@ public final class ClassicDecider {
             pulled.remove(pulled.keySet().iterator().next());
         }
         if (refused == null && queue.marks().movedFrom() > 0 && offset <= applied.head.endOffset()) {
-            stale.pulled(name, pull.getFilters().getOwn(), offset);
-            if (!split && busy == null && offset < queue.offset() && offset >= applied.head.logStart()) {
+            stale.pulled(name, pull, offset);
+            if (!split
+                    && busy == null
+                    && offset < queue.offset()
+                    && offset >= applied.head.logStart()
+                    && !FormerOwners.isUnlisted(Client.of(pull), queue)
+                    && !FormerOwners.hasOtherFollowers(Client.of(pull), queue, now.groupMs())) {
                 // Only a seek leads there, which also replaces the position that the client commits.
                 store(name, queue.with(queue.marks().withMovedFrom(0)), 0, now);
             }
@@ -379,9 +421,7 @@ public final class ClassicDecider {
             boolean unstarted = pull.getFromStart() && queue.offset() == CommittedOffset.NONE;
             Decision.Refused<ClassicQueue> refused =
                     unstarted && busy != null ? busy : lost.check(pull, offset, queue, now.groupMs());
-            return refused != null || formerOwners.admit(name, pull, offset, queue, applied.head.logStart())
-                    ? refused
-                    : wasReset(name);
+            return refused != null ? refused : checkFormerOwner(name, pull, offset, queue, now);
         }
         if (busy != null) {
             return busy;
@@ -389,9 +429,43 @@ public final class ClassicDecider {
         if (offset != Math.max(queue.offset(), applied.head.logStart()) || pull.getPrefetched()) {
             return wasReset(name);
         }
-        formerOwners.fenceAllBut(name, pull.getClientId());
-        store(name, queue.resetSeen(), 0, now);
+        store(
+                name,
+                follow(name, pull, formerOwners.refresh(queue, pull.getRecreated(), now.groupMs()), now)
+                        .resetSeen(),
+                0,
+                now);
         return null;
+    }
+
+    private Decision.@Nullable Refused<ClassicQueue> checkFormerOwner(
+            String name, ClassicPull pull, long offset, ClassicQueue stored, Now now) {
+        ClassicQueue queue = formerOwners.refresh(stored, pull.getRecreated(), now.groupMs());
+        if (!FormerOwners.isUnlisted(Client.of(pull), queue)) {
+            return null;
+        }
+        if (pipeline.refused() != null) {
+            return pipeline.refused();
+        }
+        if (formerOwners.isStale(pull, offset, queue, now.groupMs())) {
+            // A client without an id may be a follower that has reconnected. It may read, but not yet commit.
+            return pull.getClientId().isEmpty() ? null : wasReset(name);
+        }
+        if (opener.find(name) != null) {
+            store(name, follow(name, pull, queue, now), 0, now);
+        }
+        return null;
+    }
+
+    /** A lite pull consumer that has kept the queue may still commit any position that it had before the reset. */
+    private ClassicQueue follow(String name, ClassicPull pull, ClassicQueue queue, Now now) {
+        long staleEnd = FormerOwners.staleEnd(Client.of(pull), false, queue, now.groupMs());
+        if (pull.getLite() && pull.getOrigin() == ClassicOrigin.CLASSIC_KEPT && staleEnd > queue.offset()) {
+            stale.moved(name, pull.getFilters().getOwn(), pull.getConnection());
+            queue = queue.with(
+                    queue.marks().withMovedFrom(Math.max(queue.marks().movedFrom(), staleEnd)));
+        }
+        return FormerOwners.admit(Client.of(pull), queue);
     }
 
     /** A client begins at its filter's position. One whose filter is not known yet may read, but its commits do not count. */
@@ -414,7 +488,8 @@ public final class ClassicDecider {
             return new Decision.Refused<>(
                     ErrorCode.POSITION_RESET, "this filter of group " + name + " is at another offset", 0);
         }
-        store(name, queue.resetSeen().with(queue.marks().withSplit(true)), 0, now);
+        ClassicQueue next = follow(name, pull, formerOwners.refresh(queue, pull.getRecreated(), now.groupMs()), now);
+        store(name, next.resetSeen().with(next.marks().withSplit(true)), 0, now);
         split.admit(pull.getClientId(), own);
         return null;
     }
@@ -430,33 +505,49 @@ public final class ClassicDecider {
         if (queue.offset() == CommittedOffset.NONE
                 && !takeover.isOfOtherKind(opener.find(fence.getGroup()), ClassicQueue.EPOCH)) {
             long start = pipeline.view().head.logStart();
-            long first = fromStart ? start : startOfSplit(fence, offset, queue, now);
+            long first = fromStart
+                    ? start
+                    : firstPulls.start(fence.getGroup(), fence.getClassic(), offset, queue, now.groupMs());
             if (fence.getClassic().getFilters().getSplit()) {
                 // Also for a client whose filter is not known yet: the readers of other filters must still be checked.
                 queue = queue.with(queue.marks().withSplit(true));
             }
-            formerOwners.fenceAllBut(fence.getGroup(), fence.getClassic().getClientId());
+            queue = formerOwners.refresh(queue, fence.getClassic().getRecreated(), now.groupMs());
             store(fence.getGroup(), first == offset ? queue.at(first) : queue.resetTo(first), version, now);
         }
     }
 
-    /** The pull need not be the group's first: messages before it may be unfinished, or have replaced those that a recovery lost. */
-    private long startOfSplit(ReadFence fence, long offset, ClassicQueue queue, Now now) {
+    /** Whether the pull needs {@link #storeFirstPull}: it is the first of its group, or the first in a split. */
+    public boolean isFirstPull(ReadFence fence) {
+        if (!fence.hasClassic() || fence.getClassic().getBroadcast()) {
+            return false;
+        }
+        ClassicQueue queue = of(applied.groups.find(fence.getGroup(), applied.head.logStart()));
+        return firstPulls.beginsGroup(fence.getClassic(), queue) || FirstPulls.beginsSplit(fence.getClassic(), queue);
+    }
+
+    /** Stores what a new leader must know of a first pull. Returns the entry that the pull must wait for, if any. */
+    public @Nullable ProposedEntry storeFirstPull(ReadFence fence, long offset, long version, Now now) {
+        String name = fence.getGroup();
         ClassicPull pull = fence.getClassic();
-        long start = pipeline.view().head.logStart();
-        if (reads.hasInheritedMessages()
-                && QueueAge.isYoung(start, applied.head.storedBytes() - applied.head.trimmedBytes())) {
-            // Only a former leader may know where the group began, so this is where a new group would.
-            return start;
+        if (mayBeNative(pull.getClientId(), version)
+                || pipeline.refused() != null
+                || takeover.isOfOtherKind(opener.find(name), ClassicQueue.EPOCH)) {
+            return null;
         }
-        long first = lost.check(pull, offset, queue, now.groupMs()) == null ? offset : lost.firstDoubtful();
-        if (first > applied.head.endOffset()) {
-            return start;
+        ClassicQueue queue = find(name);
+        if (FirstPulls.beginsSplit(pull, queue)) {
+            store(name, queue.with(queue.marks().withSplit(true)), version, now);
+        } else if (firstPulls.beginsGroup(pull, queue)) {
+            long first = firstPulls.start(name, pull, offset, queue, now.groupMs());
+            store(name, queue.with(queue.marks().withFirstPulled(first)), version, now);
         }
-        if (pull.getCommitOffset() > 0) {
-            first = Math.min(first, pull.getCommitOffset());
-        }
-        return Math.max(start, Math.min(first, reads.firstFetched(fence.getGroup())));
+        return pipeline.latest();
+    }
+
+    /** Whether a tool may be looking at the group of a native pull consumer, which any stored mark would fence. */
+    private static boolean mayBeNative(String client, long version) {
+        return version == 0 && client.isEmpty();
     }
 
     /** A new partition may replace one that a promotion has lost, and in which clients still have positions. */
@@ -537,7 +628,13 @@ public final class ClassicDecider {
             return refused;
         }
         return new Decision.Await<>(
-                reads.commit(group, wanted.offset(), by, new CommitOffset(group.number(), wanted.stored()), time),
+                reads.commit(
+                        group,
+                        wanted.offset(),
+                        by,
+                        new CommitOffset(
+                                group.number(), FirstPulls.expire(wanted).stored()),
+                        time),
                 wanted);
     }
 

@@ -2,79 +2,159 @@ package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.ResetFollowers;
+import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicOrigin;
 import io.raftmq.client.wire.proto.ClassicPull;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import java.util.List;
 
 /**
- * A reset ends when one member pulls from its offset, but a former owner of the queue may still have a position from before it. A push
- * consumer may therefore pass the committed offset only once it has itself pulled from there. The same holds in a recreated topic and
- * after a split. This is only in the leader's memory, and clients without an id are not checked.
+ * A reset ends when one member pulls from its offset, but a former owner of the queue may still have a position from before it. Only a
+ * {@linkplain ResetFollowers follower} may therefore move the committed offset: a client that has since asked for that offset, or pulled from
+ * a valid one. The same holds in a recreated topic, after a recovery and after a split.
  */
 final class FormerOwners {
-    private static final int MAX_GROUPS = 256;
-    private static final int MAX_CLIENTS = 64;
+    /** Beyond this the oldest follower counts as a former owner again, which can only repeat messages. */
+    private static final int MAX_FOLLOWERS = 256;
 
-    /** Oldest first. */
-    private final Map<String, Map<String, Position>> groups = new LinkedHashMap<>();
+    /** For how long push consumers with an id are checked. */
+    static final long PUSH_CHECK_MS = 24 * 3_600_000L;
 
-    private enum Position {
-        CURRENT,
-        REFUSED
-    }
+    /** For how long all clients are checked. Some never become followers: they commit without pulling, or never tell their id. */
+    static final long FULL_CHECK_MS = 15 * 60_000L;
 
-    /** From now on only this client's position is known to be valid. */
-    void fenceAllBut(String group, String client) {
-        groups.remove(group);
-        groups.put(group, new HashMap<>());
-        note(group, client, Position.CURRENT);
-        if (groups.size() > MAX_GROUPS) {
-            groups.remove(groups.keySet().iterator().next());
+    private final Pipeline pipeline;
+    private final PartitionState applied;
+
+    /** @param id empty until the connection's first heartbeat */
+    record Client(String id, String connection) {
+        static Client of(ClassicPull pull) {
+            return new Client(pull.getClientId(), pull.getConnection());
+        }
+
+        static Client of(ClassicQueueRequest request) {
+            return new Client(request.getClientId(), request.getConnection());
+        }
+
+        private int hash() {
+            return (id.isEmpty() ? connection : id).hashCode();
+        }
+
+        private boolean has(int hash) {
+            return hash == hash() || hash == connection.hashCode();
         }
     }
 
-    /** Whether a push consumer's offset may be from before the reset, and would skip messages. */
-    boolean isStale(String group, String client, long offset, long committed) {
-        return offset > committed
-                && !client.isEmpty()
-                && groups.containsKey(group)
-                && position(group, client) != Position.CURRENT;
+    FormerOwners(Pipeline pipeline, PartitionState applied) {
+        this.pipeline = pipeline;
+        this.applied = applied;
     }
 
-    /** Whether the pull may be served. Only push consumers are refused, since others may seek. */
-    boolean admit(String group, ClassicPull pull, long offset, ClassicQueue queue, long logStart) {
-        if (queue.offset() == CommittedOffset.NONE) {
-            groups.remove(group); // the group was deleted
+    /** Begins the list of followers if the queue is about to be read from a new position, and drops one that is no longer needed. */
+    ClassicQueue refresh(ClassicQueue queue, boolean recreated, long nowMs) {
+        ResetFollowers known = queue.marks().followers();
+        if (queue.resetPending() || (queue.offset() == CommittedOffset.NONE && hasOtherHistory(recreated, nowMs))) {
+            List<Integer> clients =
+                    known != null && known.generation() == generation(queue) ? known.clients() : List.of();
+            return begin(queue, clients, recreated, nowMs);
         }
-        String client = pull.getClientId();
-        boolean push = pull.getCommitOffset() > 0 || pull.getPrefetched();
-        boolean stale = push && isStale(group, client, offset, Math.max(queue.offset(), logStart));
-        note(group, client, stale ? Position.REFUSED : Position.CURRENT);
-        return !stale;
+        boolean over = known != null
+                && nowMs - known.sinceMs() >= (queue.offset() < known.staleEnd() ? PUSH_CHECK_MS : FULL_CHECK_MS);
+        return over ? queue.with(queue.marks().withFollowers(null)) : queue;
     }
 
-    /** For a client whose pull was refused, the reset is still pending. */
-    ClassicQueue view(String group, String client, ClassicQueue queue) {
-        return position(group, client) == Position.REFUSED
+    /** From now on only the sender's position is known to be valid. */
+    ClassicQueue fenceAllBut(ClassicQueueRequest commit, ClassicQueue queue, long nowMs) {
+        return begin(queue, List.of(Client.of(commit).hash()), commit.getRecreated(), nowMs);
+    }
+
+    private ClassicQueue begin(ClassicQueue queue, List<Integer> clients, boolean recreated, long nowMs) {
+        if (!pipeline.keepsClassicPositions()) {
+            return queue;
+        }
+        long staleEnd = hasOtherHistory(recreated, nowMs) ? ResetFollowers.UNBOUNDED : applied.head.endOffset();
+        return queue.with(queue.marks().withFollowers(new ResetFollowers(generation(queue), staleEnd, nowMs, clients)));
+    }
+
+    private boolean hasOtherHistory(boolean recreated, long nowMs) {
+        return recreated || applied.head.reuse().isRecent(nowMs);
+    }
+
+    /** A recovery does not count as a reset of a group without an offset. */
+    private long generation(ClassicQueue queue) {
+        return queue.resets() + applied.head.reuse().raftIndex();
+    }
+
+    /** Whether {@link #admit} would change the list. */
+    static boolean isUnlisted(Client client, ClassicQueue queue) {
+        ResetFollowers followers = queue.marks().followers();
+        return followers != null && !followers.clients().contains(client.hash());
+    }
+
+    static ClassicQueue admit(Client client, ClassicQueue queue) {
+        ResetFollowers followers = queue.marks().followers();
+        if (followers == null || !isUnlisted(client, queue)) {
+            return queue;
+        }
+        followers = followers.with(client.hash());
+        while (followers.clients().size() > MAX_FOLLOWERS
+                || (followers.clients().size() > 1
+                        && !queue.marks().withFollowers(followers).fit())) {
+            followers = followers.withoutOldest();
+        }
+        return queue.with(queue.marks().withFollowers(followers));
+    }
+
+    /** Up to where the client may have a position from before the reset; {@link CommittedOffset#NONE} if it has none. */
+    static long staleEnd(Client client, boolean push, ClassicQueue queue, long nowMs) {
+        ResetFollowers followers = queue.marks().followers();
+        return followers == null
+                        || nowMs - followers.sinceMs()
+                                >= (push && !client.id().isEmpty() ? PUSH_CHECK_MS : FULL_CHECK_MS)
+                        || followers.clients().stream().anyMatch(client::has)
+                ? CommittedOffset.NONE
+                : followers.staleEnd();
+    }
+
+    /** Whether the client must return to the committed offset before it passes it. */
+    private static boolean mustReturn(Client client, boolean push, ClassicQueue queue, long nowMs) {
+        return queue.offset() != CommittedOffset.NONE && queue.offset() < staleEnd(client, push, queue, nowMs);
+    }
+
+    /** Whether the commit may undo the reset, in either direction. */
+    static boolean isStale(ClassicQueueRequest commit, ClassicQueue queue, long nowMs) {
+        boolean push = commit.getAction() == ClassicAction.CLASSIC_ADVANCE;
+        return commit.getOffset() < queue.offset()
+                ? staleEnd(Client.of(commit), push, queue, nowMs) != CommittedOffset.NONE
+                : mustReturn(Client.of(commit), push, queue, nowMs);
+    }
+
+    /** Whether the pull may skip messages that the reset has made due again. */
+    boolean isStale(ClassicPull pull, long offset, ClassicQueue queue, long nowMs) {
+        return pull.getOrigin() == ClassicOrigin.CLASSIC_KEPT
+                && offset > Math.max(queue.offset(), applied.head.logStart())
+                && mustReturn(Client.of(pull), !pull.getLite(), queue, nowMs);
+    }
+
+    /** For a former owner the reset is still pending. */
+    static ClassicQueue view(ClassicQueueRequest query, ClassicQueue queue, long nowMs) {
+        return mustReturn(Client.of(query), query.getMovedFrom() == 0, queue, nowMs)
                 ? new ClassicQueue(queue.offset(), queue.resets(), true, queue.holder(), queue.marks())
                 : queue;
     }
 
-    private @Nullable Position position(String group, String client) {
-        return groups.getOrDefault(group, Map.of()).get(client);
+    static boolean checksAll(ClassicQueue queue, long nowMs) {
+        ResetFollowers followers = queue.marks().followers();
+        return followers != null && nowMs - followers.sinceMs() < FULL_CHECK_MS;
     }
 
-    /** A reader that cannot be listed ends the checks: it would later be taken for a former owner. */
-    private void note(String group, String client, Position position) {
-        Map<String, Position> clients = groups.get(group);
-        if (clients == null) {
-            return;
-        }
-        clients.put(client, position);
-        if (client.isEmpty() || clients.size() > MAX_CLIENTS) {
-            groups.remove(group);
-        }
+    /** Whether another client has followed a recent reset, and may still send {@linkplain StaleCommits commits from before it}. */
+    static boolean hasOtherFollowers(Client client, ClassicQueue queue, long nowMs) {
+        ResetFollowers followers = queue.marks().followers();
+        return followers != null
+                && checksAll(queue, nowMs)
+                && !followers.clients().stream().allMatch(client::has);
     }
 }

@@ -223,6 +223,10 @@ public final class Pipeline {
         return level() >= FeatureLevel.LOST_OBJECTS;
     }
 
+    boolean keepsClassicPositions() {
+        return level() >= FeatureLevel.CLASSIC_POSITIONS;
+    }
+
     boolean mayArchive() {
         return level() >= FeatureLevel.TIER;
     }

@@ -1,6 +1,8 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.model.group.ResetFollowers;
+import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +21,8 @@ final class StaleCommits {
     private final Map<Sender, History> histories = new HashMap<>();
     private final Map<Reader, Long> pulls = new HashMap<>();
 
-    private record Reader(String group, long filter) {}
+    /** @param client empty for any client */
+    private record Reader(String group, long filter, String client) {}
 
     private record Sender(String group, long filter, String connection) {}
 
@@ -29,10 +32,10 @@ final class StaleCommits {
         int values;
     }
 
-    void moved(ClassicQueueRequest move) {
-        histories.keySet().removeIf(sender -> sender.group().equals(move.getGroup()));
-        pulls.keySet().removeIf(reader -> reader.group().equals(move.getGroup()));
-        history(move, false);
+    void moved(String group, long filter, String connection) {
+        histories.keySet().removeIf(sender -> sender.group().equals(group));
+        pulls.keySet().removeIf(reader -> reader.group().equals(group));
+        history(new Sender(group, filter, connection), false);
     }
 
     /** A consumer that begins by asking for the offset has no old one. */
@@ -40,18 +43,19 @@ final class StaleCommits {
         history(query, true);
     }
 
-    void pulled(String group, long filter, long offset) {
+    void pulled(String group, ClassicPull pull, long offset) {
         if (pulls.size() >= MAX_ENTRIES) {
             pulls.clear();
         }
-        pulls.put(new Reader(group, filter), offset);
+        pulls.put(new Reader(group, pull.getFilters().getOwn(), ""), offset);
+        pulls.put(new Reader(group, pull.getFilters().getOwn(), pull.getClientId()), offset);
     }
 
-    /** Whether all messages that the commit would pass have been fetched since the move. */
+    /** Whether all messages that the commit would pass have been fetched by its client since the move. */
     boolean isFetched(ClassicQueueRequest commit) {
         return commit.getOffset()
                 <= pulls.getOrDefault(
-                        new Reader(commit.getGroup(), commit.getFilters().getOwn()), -1L);
+                        new Reader(commit.getGroup(), commit.getFilters().getOwn(), commit.getClientId()), -1L);
     }
 
     /** Old commits never fall, never pass the old position, and stop changing once the client has new messages. */
@@ -61,21 +65,26 @@ final class StaleCommits {
         if (offset != history.last && offset > queue.offset() && isFetched(commit)) {
             history.values++;
         }
-        history.current |=
-                offset < history.last || offset > queue.marks().movedFrom() || history.values > MAX_OLD_VALUES;
+        // They do fall after an earlier move, of which a recreated topic or a recovery leaves no trace.
+        boolean fell = offset < history.last && queue.marks().movedFrom() != ResetFollowers.UNBOUNDED;
+        history.current |= fell || offset > queue.marks().movedFrom() || history.values > MAX_OLD_VALUES;
         history.last = offset;
         return !history.current;
     }
 
     private History history(ClassicQueueRequest request, boolean currentIfNew) {
+        return history(
+                new Sender(request.getGroup(), request.getFilters().getOwn(), request.getConnection()), currentIfNew);
+    }
+
+    private History history(Sender sender, boolean currentIfNew) {
         if (histories.size() >= MAX_ENTRIES) {
             histories.clear();
         }
-        return histories.computeIfAbsent(
-                new Sender(request.getGroup(), request.getFilters().getOwn(), request.getConnection()), sender -> {
-                    History history = new History();
-                    history.current = currentIfNew;
-                    return history;
-                });
+        return histories.computeIfAbsent(sender, absent -> {
+            History history = new History();
+            history.current = currentIfNew;
+            return history;
+        });
     }
 }

@@ -198,6 +198,7 @@ public final class RecordCodec {
             case RecordType.RESUME_DEADLINES -> RestoreCodec.readResume(from);
             case RecordType.REWIND_CLASSIC -> RestoreCodec.readRewind(from);
             case RecordType.REUSE_OFFSETS -> new RestoreRecord.ReuseOffsets();
+            case RecordType.REUSE_OFFSETS_AGAIN -> new RestoreRecord.ReuseOffsetsAgain();
             case RecordType.SPILL -> SpillCodec.readSpill(from);
             case RecordType.SPILL_TAILS -> SpillCodec.readSpillTails(from);
             case RecordType.RELEASE_DISCARDED -> SpillCodec.readReleaseDiscarded(from);

@@ -24,6 +24,7 @@ public final class RecordType {
     static final int RESUME_DEADLINES = 106;
     static final int REWIND_CLASSIC = 107;
     static final int REUSE_OFFSETS = 108;
+    static final int REUSE_OFFSETS_AGAIN = 109;
     static final int RELEASE = 20;
     static final int FORGET_HELD = 21;
     static final int CARRY = 22;
@@ -140,6 +141,7 @@ public final class RecordType {
             case DEFER_ACK -> FeatureLevel.DEFERRED_ACKS;
             case RELEASE_DISCARDED -> FeatureLevel.SPILLED_RETRIES;
             case SKIP_NUMBERS -> FeatureLevel.RECOVERY;
+            case REUSE_OFFSETS_AGAIN -> FeatureLevel.CLASSIC_POSITIONS;
             case FORGET_ALL_PRODUCERS -> FeatureLevel.BACKUP;
             case PAUSE_DEADLINES, RESUME_DEADLINES, REWIND_CLASSIC, REUSE_OFFSETS -> FeatureLevel.LOSSLESS_RESTORE;
             default -> throw new IllegalArgumentException("record type " + type + " has no feature level");

@@ -19,6 +19,8 @@ public final class RestoreCodec {
             return RecordType.PAUSE_DEADLINES;
         } else if (record instanceof RestoreRecord.ReuseOffsets) {
             return RecordType.REUSE_OFFSETS;
+        } else if (record instanceof RestoreRecord.ReuseOffsetsAgain) {
+            return RecordType.REUSE_OFFSETS_AGAIN;
         } else if (record instanceof RestoreRecord.ResumeDeadlines r) {
             to.varint(r.graceMs());
             long previous = 0;

@@ -21,4 +21,7 @@ public sealed interface RestoreRecord extends PartitionRecord {
 
     /** A recovery may have lost messages from the current end offset on. */
     record ReuseOffsets() implements RestoreRecord {}
+
+    /** As {@link ReuseOffsets}, but the offsets that a recent recovery reused stay in doubt. From feature level 5. */
+    record ReuseOffsetsAgain() implements RestoreRecord {}
 }

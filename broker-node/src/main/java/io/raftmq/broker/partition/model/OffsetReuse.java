@@ -1,10 +1,10 @@
 package io.raftmq.broker.partition.model;
 
 /**
- * Where the last recovery cut a partition's history.
+ * Where recent recoveries cut a partition's history.
  *
  * @param firstOffset this and later offsets may have belonged to other messages
- * @param raftIndex of the recovery's entry, which tells recoveries apart
+ * @param raftIndex of the last recovery's entry, which tells recoveries apart
  * @param sinceMs the time of the next entry; 0 until there is one
  */
 public record OffsetReuse(long firstOffset, long raftIndex, long sinceMs) {

@@ -256,6 +256,11 @@ public final class PartitionHead {
         reuse = new OffsetReuse(endOffset, raftIndex, 0);
     }
 
+    void reuseOffsetsAgain(long raftIndex) {
+        long first = reuse.isRecent(groupTimeMs) ? Math.min(reuse.firstOffset(), endOffset) : endOffset;
+        reuse = new OffsetReuse(first, raftIndex, 0);
+    }
+
     void packKeys() {
         packsKeys = true;
     }

@@ -247,6 +247,7 @@ public final class ReplayAfterGap {
                 || record instanceof RestoreRecord.ResumeDeadlines
                 || record instanceof RestoreRecord.RewindClassic
                 || record instanceof RestoreRecord.ReuseOffsets
+                || record instanceof RestoreRecord.ReuseOffsetsAgain
                 || record instanceof PartitionRecord.PackKeys
                 || record instanceof PartitionRecord.SkipNumbers
                 || record instanceof PartitionRecord.ForgetAllProducers;

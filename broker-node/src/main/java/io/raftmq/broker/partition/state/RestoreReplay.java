@@ -22,6 +22,8 @@ final class RestoreReplay {
             rewind(r, state, changes);
         } else if (record instanceof RestoreRecord.ReuseOffsets) {
             state.head.reuseOffsets(at.raftIndex());
+        } else if (record instanceof RestoreRecord.ReuseOffsetsAgain) {
+            state.head.reuseOffsetsAgain(at.raftIndex());
         } else {
             throw PartitionState.noReplayFor(record);
         }

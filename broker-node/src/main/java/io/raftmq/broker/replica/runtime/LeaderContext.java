@@ -30,6 +30,7 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.RaftGroup;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +57,15 @@ public final class LeaderContext {
     private static final int RETRY_DELETED_MS = 50;
     /** By then all members and groups that are in use have committed again, though the cluster may have been off for weeks. */
     private static final long HEARD_OF_ALL_NANOS = TimeUnit.HOURS.toNanos(2);
+
+    /** Refusals that a deposed leader would give to valid requests, since it lacks its successor's entries. */
+    private static final Set<ErrorCode> NEED_CURRENT_STATE = EnumSet.of(
+            ErrorCode.OFFSET_OUT_OF_RANGE,
+            ErrorCode.FENCED,
+            ErrorCode.POSITION_RESET,
+            ErrorCode.UNKNOWN_GROUP,
+            ErrorCode.MESSAGE_GONE,
+            ErrorCode.CLAIM_LOST);
 
     private record Place(long raftIndex, int position) {}
 
@@ -362,10 +372,31 @@ public final class LeaderContext {
         }
     }
 
+    /** As {@link #settle}, for an answer with a result for each item. Only a confirmed leader reports an error. */
+    public <R> void settleEach(
+            Call call, Decision<List<R>> decision, Predicate<R> isError, Function<List<R>, MessageLite> answer) {
+        if (decision instanceof Decision.Done<List<R>> done
+                && done.answer().stream().anyMatch(isError)) {
+            afterReadBarrier(call, () -> call.answer(answer.apply(done.answer())), Runnable::run);
+        } else {
+            settle(call, decision, answer);
+        }
+    }
+
+    /** Fails the call with OFFSET_OUT_OF_RANGE, or with NOT_LEADER if this replica has been deposed. */
+    public void refuseOutOfRange(Call call, String message) {
+        refuse(call, new Decision.Refused<>(ErrorCode.OFFSET_OUT_OF_RANGE, message, 0));
+    }
+
     /** Fails the call as refused. */
     public void refuse(Call call, Decision.Refused<?> refused) {
         if (refused.code() == ErrorCode.NOT_LEADER) {
             call.fail(notLeader.failure(refused.message(), false));
+        } else if (NEED_CURRENT_STATE.contains(refused.code())) {
+            afterReadBarrier(
+                    call,
+                    () -> call.fail(Failures.of(refused.code(), refused.message(), refused.retryAfterMs())),
+                    Runnable::run);
         } else {
             call.fail(Failures.of(refused.code(), refused.message(), refused.retryAfterMs()));
         }

@@ -278,7 +278,7 @@ public final class PartitionRuntime implements GroupListener {
         whileLeading(context -> trim.apply(context, counters));
     }
 
-    /** Takes care of leases that ran out and of old dead letters, if this replica leads; called about once a second. */
+    /** Takes care of leases and locks that ran out and of old dead letters, if this replica leads; called about once a second. */
     public void attendFailures() {
         if (!status.leads()) {
             status.deadLetters(0);
@@ -294,7 +294,8 @@ public final class PartitionRuntime implements GroupListener {
             counts.buriedByGroup.forEach(context.counted()::deadLettered);
             context.leader().takeWarnings().forEach(warning -> LOG.warn("group {}: {}", id, warning));
             status.deadLetters(context.machine().deadLetters().held());
-            restedAt = context.leader().isAnythingOutstanding() ? -1 : status.appliedIndex();
+            boolean locked = context.leader().classic().ageLocks(context.classicNow());
+            restedAt = locked || context.leader().isAnythingOutstanding() ? -1 : status.appliedIndex();
         });
     }
 
@@ -349,7 +350,10 @@ public final class PartitionRuntime implements GroupListener {
     @Override
     public void onLeaderStart(long term) {
         elections.leads(term);
-        mailbox.submit(() -> replica.lead(term));
+        mailbox.submit(() -> {
+            restedAt = -1;
+            replica.lead(term);
+        });
     }
 
     @Override

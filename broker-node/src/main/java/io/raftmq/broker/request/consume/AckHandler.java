@@ -28,11 +28,12 @@ final class AckHandler implements ApiHandler<AckRequest> {
         if (partition != null) {
             partition.submit(call, leader -> {
                 boolean hadLanes = leader.leader().hasLanes(request.getGroup());
-                leader.settle(
+                leader.settleEach(
                         call,
                         filters.has(asked)
                                 ? leader.leader().decideAckOfFiltered(request, leader.nowMs())
                                 : leader.leader().decideAck(request, leader.nowMs()),
+                        code -> code != 0,
                         results ->
                                 AckResponse.newBuilder().addAllResults(results).build());
                 if (hadLanes) {

@@ -26,9 +26,10 @@ final class ChangeInvisibleHandler implements ApiHandler<ChangeInvisibleRequest>
         if (partition != null) {
             partition.submit(
                     call,
-                    leader -> leader.settle(
+                    leader -> leader.settleEach(
                             call,
                             leader.leader().decideChangeInvisible(request, leader.nowMs()),
+                            code -> code != 0,
                             results -> ChangeInvisibleResponse.newBuilder()
                                     .addAllResults(results)
                                     .addAllLeaseIds(request.getRunsList().stream()

@@ -1,6 +1,7 @@
 package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
@@ -67,6 +68,7 @@ final class ClassicQueueHandler implements ApiHandler<ClassicQueueRequest> {
             return response.setOffset(queue.offset())
                     .setResetPending(queue.resetPending())
                     .setLockHolder(queue.holder())
+                    .setNeedsClientId(ClassicDecider.needsClientId(request, queue, leader.nowMs()))
                     .setDoubted(classic.isDoubted(request, queue))
                     .build();
         });

@@ -11,7 +11,6 @@ import io.raftmq.broker.request.common.DeadLetterInfos;
 import io.raftmq.broker.request.common.FlowControl;
 import io.raftmq.broker.request.common.Waits;
 import io.raftmq.broker.request.quota.Allowance;
-import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
 import java.util.ArrayList;
@@ -41,9 +40,8 @@ record DeadLetterFetch(Call call, FetchRequest request, long deadlineNanos, Flow
         String group = request.getDeadLettersOf();
         long end = queues.end(group);
         if (request.getOffset() > end) {
-            call.fail(
-                    ErrorCode.OFFSET_OUT_OF_RANGE,
-                    "dead letter number " + request.getOffset() + " is beyond the next number, " + end);
+            leader.refuseOutOfRange(
+                    call, "dead letter number " + request.getOffset() + " is beyond the next number, " + end);
             return Attempt.ANSWERED;
         }
         Allowance allowed = flow.allowance(call, request.getTopicUid(), null);

@@ -1,6 +1,7 @@
 package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.query.GroupStandings;
@@ -65,9 +66,13 @@ final class Fences {
         }
         ErrorCode broken = request.hasFence() ? broken(fence, leader) : null;
         if (broken != null) {
-            call.fail(
-                    broken,
-                    "the consumer is fenced: its position in group " + fence.getGroup() + " was reset or reassigned");
+            leader.refuse(
+                    call,
+                    new Decision.Refused<>(
+                            broken,
+                            "the consumer is fenced: its position in group " + fence.getGroup()
+                                    + " was reset or reassigned",
+                            0));
         }
         return broken != null;
     }

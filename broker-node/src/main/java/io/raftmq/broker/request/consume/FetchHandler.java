@@ -3,6 +3,7 @@ package io.raftmq.broker.request.consume;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.decide.ProposedEntry;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Tally;
@@ -84,14 +85,15 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
                                     flow,
                                     leader.leader().reads()),
                             request,
+                            partition,
                             leader));
         } else {
             long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
-            partition.submit(call, leader -> start(new FetchPoll(call, request, deadline), request, leader));
+            partition.submit(call, leader -> start(new FetchPoll(call, request, deadline), request, partition, leader));
         }
     }
 
-    private void start(Poll fetch, FetchRequest request, LeaderContext leader) {
+    private void start(Poll fetch, FetchRequest request, PartitionRuntime partition, LeaderContext leader) {
         ReadFence fence = request.getFence();
         var classic = leader.leader().classic();
         if (fence.hasClassic()
@@ -100,7 +102,20 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
             classic.verifyWithPull(
                     fence, request.getOffset(), partitions.subscriptionVersion(fence.getGroup()), leader.classicNow());
         }
-        leader.attemptOrPark(PausableFetch.of(fetch, request, flow));
+        Poll poll = PausableFetch.of(fetch, request, flow);
+        ProposedEntry first = classic.isFirstPull(fence) && leader.isRidOfDeleted(fence.getGroup(), partitions.image())
+                ? classic.storeFirstPull(
+                        fence,
+                        request.getOffset(),
+                        partitions.subscriptionVersion(fence.getGroup()),
+                        leader.classicNow())
+                : null;
+        if (first == null) {
+            leader.attemptOrPark(poll);
+        } else {
+            // If the entry fails, as on a full disk, the pull is still served and the next one tries again.
+            first.whenSettled(outcome -> partition.resume(fetch.call(), current -> current.attemptOrPark(poll)));
+        }
     }
 
     /** Reading needs no grant for a group, but only the group's members may add to its counters. */
@@ -181,8 +196,8 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
             long start = machine.logStartOffset();
             long end = machine.endOffset();
             if (request.getOffset() < start || request.getOffset() > end) {
-                call.fail(
-                        ErrorCode.OFFSET_OUT_OF_RANGE,
+                leader.refuseOutOfRange(
+                        call,
                         "offset " + request.getOffset() + " is outside the retained range " + start + " to " + end);
                 return Attempt.ANSWERED;
             }

@@ -17,7 +17,6 @@ import io.raftmq.broker.request.common.BatchRefs;
 import io.raftmq.broker.request.common.FlowControl;
 import io.raftmq.broker.request.common.GroupFilters;
 import io.raftmq.broker.request.common.Waits;
-import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SlotRuns;
 import io.raftmq.client.wire.proto.BatchRef;
 import io.raftmq.client.wire.proto.Failure;
@@ -116,8 +115,8 @@ final class FilteredFetch implements Poll {
             return Attempt.ANSWERED;
         }
         if (position < machine.logStartOffset() || position > machine.endOffset()) {
-            call.fail(
-                    ErrorCode.OFFSET_OUT_OF_RANGE,
+            leader.refuseOutOfRange(
+                    call,
                     "offset " + position + " is outside the retained range " + machine.logStartOffset() + " to "
                             + machine.endOffset());
             return Attempt.ANSWERED;

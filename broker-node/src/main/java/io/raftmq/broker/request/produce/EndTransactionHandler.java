@@ -27,8 +27,11 @@ final class EndTransactionHandler implements ApiHandler<EndTransactionRequest> {
         if (partition != null) {
             partition.submit(
                     call,
-                    leader ->
-                            leader.settle(call, leader.leader().decideEnd(request, access, leader.nowMs()), results -> {
+                    leader -> leader.settleEach(
+                            call,
+                            leader.leader().decideEnd(request, access, leader.nowMs()),
+                            ended -> ended.getError() != 0,
+                            results -> {
                                 counters.ended(request, results, leader.counted());
                                 return EndTransactionResponse.newBuilder()
                                         .addAllResults(results)

@@ -174,7 +174,8 @@ public final class LocalSurvivor implements Survivor {
                             plan,
                             Surveys.image(store, group.getAfterIndex()),
                             StoppedStore.firstPayloadIndex(group.getAfterIndex()))
-                    : List.of(PartitionJumps.entry(group.getReusesOffsets(), rewind, pausedMs));
+                    : List.of(
+                            PartitionJumps.entry(group.getReusesOffsets(), plan.getKeepsLowestCut(), rewind, pausedMs));
 
             beforeWrite.run();
             store.continueLog(id, group.getAfterIndex(), group.getTerm(), payloads, voters);

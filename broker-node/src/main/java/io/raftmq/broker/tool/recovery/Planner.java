@@ -120,6 +120,7 @@ final class Planner {
             plan.getGroupsBuilderList()
                     .forEach(group -> group.setReusesOffsets(group.getOutcome() != RecoveryOutcome.RECOVERY_COMPLETE));
         }
+        plan.setKeepsLowestCut(metadata.getFeatureLevel() >= FeatureLevel.CLASSIC_POSITIONS);
         String id = ClusterLineage.successor(
                 metadata.getClusterId(),
                 HexFormat.of().formatHex(Surveys.hash(plan.build()).toByteArray(), 0, SUFFIX_BYTES));

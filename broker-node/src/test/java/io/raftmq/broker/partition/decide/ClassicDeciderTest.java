@@ -14,13 +14,18 @@ import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicFilters;
+import io.raftmq.client.wire.proto.ClassicOrigin;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ReadFence;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClassicDeciderTest {
     private final TestPartition p = new TestPartition();
@@ -56,7 +61,10 @@ class ClassicDeciderTest {
     private ErrorCode pull(String client, long offset, long commitOffset) {
         ReadFence fence = ReadFence.newBuilder()
                 .setGroup("g")
-                .setClassic(ClassicPull.newBuilder().setClientId(client).setCommitOffset(commitOffset))
+                .setClassic(ClassicPull.newBuilder()
+                        .setClientId(client)
+                        .setCommitOffset(commitOffset)
+                        .setOrigin(commitOffset > 0 ? ClassicOrigin.CLASSIC_KEPT : ClassicOrigin.CLASSIC_CHOSEN))
                 .build();
         p.leader.classic().commitWithPull(fence, 1, now());
         var refused = p.leader.classic().checkPull(fence, offset, now());
@@ -125,6 +133,35 @@ class ClassicDeciderTest {
         assertThat(mayPull("a", 1, 1)).isTrue();
         assertThat(mayPull("b", 2, 5)).as("a reset reaches each filter").isFalse();
         assertThat(split(CLASSIC_ADVANCE, "b", 2, 5).offset()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void aSplitStartsAtAChosenOffsetUnderANewLeader(int level) {
+        p.featureLevel = level;
+        failOver();
+        assertThat(mayPull("a", 1, 7)).isTrue();
+        assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(7);
+    }
+
+    private static ReadFence continuing() {
+        return ReadFence.newBuilder()
+                .setGroup("g")
+                .setClassic(ClassicPull.newBuilder().setOrigin(ClassicOrigin.CLASSIC_KEPT))
+                .build();
+    }
+
+    @Test
+    void aSplitStartsWhereTheGroupBeganUnderAFormerLeader() {
+        assertThat(p.leader.classic().isFirstPull(continuing())).isTrue();
+        p.leader.classic().storeFirstPull(continuing(), 4, 1, now());
+        p.commitAll();
+        failOver();
+
+        assertThat(p.leader.classic().isFirstPull(continuing())).isFalse();
+        assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(-1);
+        assertThat(mayPull("a", 1, 7)).isFalse();
+        assertThat(mayPull("a", 1, 4)).isTrue();
     }
 
     @Test
@@ -344,6 +381,87 @@ class ClassicDeciderTest {
     }
 
     @Test
+    void leaderChangesDoNotProlongADeadOwnersLock() {
+        lock("dead");
+        for (int change = 0; change < 2; change++) {
+            leadingMs += 20_000;
+            assertThat(lock("b")).isEqualTo("dead");
+            failOver();
+        }
+        leadingMs = 19_999;
+        assertThat(lock("b")).isEqualTo("dead");
+        leadingMs = 20_000;
+        assertThat(lock("b")).isEqualTo("b");
+    }
+
+    private void lead(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            leadingMs += 1_000;
+            p.leader.classic().ageLocks(now());
+            p.commitAll();
+        }
+    }
+
+    @Test
+    void aLockAgesUnderEachLeaderThoughNobodyAsksForIt() {
+        lock("dead");
+        lead(30);
+        for (int change = 0; change < 3; change++) {
+            failOver();
+            lead(12);
+        }
+        assertThat(lock("b")).isEqualTo("b");
+    }
+
+    @Test
+    void aLockThatIsRenewedInTimeCostsNoEntries() {
+        lock("a");
+        long index = p.index;
+        for (int renewal = 0; renewal < 5; renewal++) {
+            lead(20);
+            lock("a");
+        }
+        assertThat(p.index).isEqualTo(index);
+    }
+
+    @Test
+    void noLockEndsWithinAMinuteOfItsRenewal() {
+        long seed = Long.getLong("chaos.seed", 1);
+        Random random = new Random(seed);
+        String holder = lock("a");
+        int unrenewed = 0;
+        for (int step = 0; step < 1_000; step++) {
+            int seconds = random.nextInt(20);
+            lead(seconds);
+            unrenewed += seconds;
+            p.now += random.nextInt(600_000);
+            String client = List.of("a", "b", "c").get(random.nextInt(3));
+            if (random.nextInt(3) == 0) {
+                decide(CLASSIC_LOCK, client, 0); // its entry is lost
+                failOver();
+            } else if (lock(client).equals(client)) {
+                assertThat(client.equals(holder) || unrenewed >= 60)
+                        .as("seed %d, step %d", seed, step)
+                        .isTrue();
+                holder = client;
+                unrenewed = 0;
+            }
+        }
+    }
+
+    @Test
+    void belowFeatureLevel5ANoteHasNoNewMarks() {
+        p.featureLevel = 4;
+        lock("a");
+        lead(30);
+        lock("b");
+        assertThat(p.leader.classic().isFirstPull(continuing())).isFalse();
+        reset(2);
+        assertThat(pull("a", 2, 2)).isNull();
+        assertThat(p.machine.groups().committed("g").metadata()).isEqualTo("current;a");
+    }
+
+    @Test
     void anExpiredLockDoesNotReturnWithANewLeaderOnceTheGroupHasCommitted() {
         lock("dead");
         leadingMs = 60_000;
@@ -388,6 +506,39 @@ class ClassicDeciderTest {
 
         assertThat(pull("a", 2, 2)).isNull();
         assertThat(commit(CLASSIC_ADVANCE, 9)).isEqualTo(9);
+    }
+
+    @Test
+    void aFormerOwnerIsCheckedHoweverManyClientsFollow() {
+        reset(2);
+        for (int i = 0; i < 300; i++) {
+            assertThat(pull("client" + i, 2, 2)).isNull();
+        }
+        assertThat(commit(CLASSIC_ADVANCE, 9)).isEqualTo(2);
+        assertThat(pull("client299", 6, 2)).isNull();
+    }
+
+    @Test
+    void aNewLeaderIgnoresTheLateCommitsOfEveryKindOfFormerOwner() {
+        reset(2);
+        assertThat(pull("b", 2, 2)).isNull();
+        failOver();
+        long index = p.index;
+
+        assertThat(commit(CLASSIC_ADVANCE, 9)).isEqualTo(2);
+        assertThat(commit(CLASSIC_SEEK, 9)).isEqualTo(2);
+        assertThat(commit(CLASSIC_SEEK, 1)).isEqualTo(2);
+        assertThat(p.committed(decide(CLASSIC_ADVANCE, "", 9)).offset()).isEqualTo(2);
+        assertThat(pull("b", 6, 2)).isNull();
+        assertThat(p.index).isEqualTo(index);
+
+        p.now += FormerOwners.FULL_CHECK_MS;
+        assertThat(commit(CLASSIC_ADVANCE, 9)).isEqualTo(2);
+        assertThat(commit(CLASSIC_SEEK, 10))
+                .as("from a client that never pulls")
+                .isEqualTo(10);
+        assertThat(p.committed(decide(CLASSIC_ADVANCE, "b", 10)).marks().followers())
+                .isNull();
     }
 
     @Test

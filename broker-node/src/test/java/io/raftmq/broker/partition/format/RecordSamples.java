@@ -71,6 +71,7 @@ public final class RecordSamples {
             new RestoreRecord.ResumeDeadlines(3_600_000, List.of(7L, 300L)),
             new RestoreRecord.RewindClassic(Map.of("billing", 300L)),
             new RestoreRecord.ReuseOffsets(),
+            new RestoreRecord.ReuseOffsetsAgain(),
             new PartitionRecord.PackKeys(),
             new PartitionRecord.EvictGroup(300),
             new PartitionRecord.Seal(),

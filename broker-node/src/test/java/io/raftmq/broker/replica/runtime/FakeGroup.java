@@ -47,6 +47,7 @@ public final class FakeGroup implements RaftGroup {
 
     public Membership membership = new Membership(Set.of(SELF), Set.of());
     public boolean membershipSettled = true;
+    volatile CompletableFuture<Void> barrier = CompletableFuture.failedFuture(new NotLeaderException("planted"));
     public final Map<PeerAddress, CopyLag> copyLags = new HashMap<>();
     public boolean leads = true;
     public GroupId id = new GroupId(1, 0);
@@ -127,7 +128,7 @@ public final class FakeGroup implements RaftGroup {
 
     @Override
     public CompletableFuture<Void> readBarrier() {
-        return CompletableFuture.failedFuture(new NotLeaderException("planted"));
+        return barrier;
     }
 
     @Override

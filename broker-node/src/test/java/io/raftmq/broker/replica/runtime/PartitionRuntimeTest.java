@@ -22,6 +22,10 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClaimBatchRequest;
+import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import io.raftmq.client.wire.proto.CommitOffsetRequest;
+import io.raftmq.client.wire.proto.CommitOffsetResponse;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.PingRequest;
@@ -155,6 +159,38 @@ class PartitionRuntimeTest {
     void aFollowerAnswersNotLeader() throws Exception {
         send(1);
         assertThat(probe.read().code()).isEqualTo(ErrorCode.NOT_LEADER);
+    }
+
+    @Test
+    void onlyAConfirmedLeaderRefusesACommitBeyondItsEnd() throws Exception {
+        var commit = CommitOffsetRequest.newBuilder().setGroup("g").setOffset(3).build();
+        runtime.onLeaderStart(1);
+        assertThat(probe.ask(ApiKey.COMMIT_OFFSET, commit).code()).isEqualTo(ErrorCode.NOT_LEADER);
+
+        group.barrier = CompletableFuture.completedFuture(null);
+        assertThat(probe.ask(ApiKey.COMMIT_OFFSET, commit).code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
+    }
+
+    @Test
+    void anIdlePartitionStoresThatALockIsOverdue() throws Exception {
+        var lock = ClassicQueueRequest.newBuilder()
+                .setGroup("g")
+                .setClientId("dead")
+                .setAction(ClassicAction.CLASSIC_LOCK)
+                .build();
+        stoppedNanos = 1;
+        runtime.onLeaderStart(1);
+        runtime.whileLeading(leader -> leader.leader().classic().decide(lock, 1, leader.classicNow()));
+        await(() -> group.open().size() == 1);
+        group.commitAll();
+        await(() -> runtime.status().appliedIndex() == 1);
+        runtime.attendFailures();
+        runtime.whileLeading(leader -> stoppedNanos = TimeUnit.SECONDS.toNanos(30));
+        await(() -> stoppedNanos > 1);
+
+        runtime.attendFailures();
+
+        await(() -> group.open().size() == 1);
     }
 
     @Test
@@ -413,6 +449,16 @@ class PartitionRuntimeTest {
     }
 
     private void handle(Call call) {
+        if (call.api() == ApiKey.COMMIT_OFFSET) {
+            var commit = call.header(CommitOffsetRequest.parser());
+            runtime.submit(
+                    call,
+                    leader -> leader.settle(
+                            call,
+                            leader.leader().decideCommitOffset(commit, 0, leader.nowMs()),
+                            offset -> CommitOffsetResponse.getDefaultInstance()));
+            return;
+        }
         if (call.api() == ApiKey.PRODUCE) {
             CheckedBatch batch = CheckedBatch.check(call.payload().nioBuffer(), 1 << 20);
             runtime.submit(

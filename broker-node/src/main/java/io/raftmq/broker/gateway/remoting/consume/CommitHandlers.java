@@ -44,6 +44,7 @@ final class CommitHandlers {
     private final Cohorts cohorts;
     private final FilterSplits splits;
     private final StalledResets resets;
+    private final VipMembers vipMembers;
     private final BroadcastOffsets broadcasts;
     private final HeartbeatWait heartbeats = new HeartbeatWait(System::nanoTime);
 
@@ -55,7 +56,9 @@ final class CommitHandlers {
             PushGroups pushGroups,
             Cohorts cohorts,
             FilterSplits splits,
-            StalledResets resets) {
+            StalledResets resets,
+            VipMembers vipMembers) {
+        this.vipMembers = vipMembers;
         this.splits = splits;
         this.cohorts = cohorts;
         this.resets = resets;
@@ -92,15 +95,35 @@ final class CommitHandlers {
         int partition = exchange.request().integer("queueId");
         ClassicQueueRequest.Builder request = QueueCalls.request(ClassicAction.CLASSIC_QUERY, group, topic, partition)
                 .setClientId(exchange.connection().clientId())
+                .setRecreated(PullPositions.isRecreated(exchange, group, topic))
                 .setConnection(exchange.connection().address());
         filters(exchange, group).ifPresent(request::setFilters);
         Duration timeout = ClientKind.of(exchange.request()).skipsAfterTimeout() ? SHORT_TIMEOUT : TIMEOUT;
         return rebalances
-                .remindUnlessWithin(CLIENT_TIMEOUT_MS, exchange, group, queues.call(exchange, request.build(), timeout))
+                .remindUnlessWithin(CLIENT_TIMEOUT_MS, exchange, group, call(exchange, request.build(), timeout))
                 .thenCompose(queue -> queue.getOffset() >= 0
                         ? CompletableFuture.completedFuture(queue.getOffset())
                         : awaitMember(exchange, group)
                                 .thenCompose(done -> start(exchange, group, topic, partition, queue)));
+    }
+
+    /** Repeats a request from a VIP port with its client's id, if the partition needs that. */
+    private CompletableFuture<ClassicQueueResponse> call(
+            Exchange exchange, ClassicQueueRequest request, Duration timeout) {
+        return queues.call(exchange, request, timeout).thenCompose(queue -> {
+            if (!queue.getNeedsClientId() || !exchange.connection().isVipPort()) {
+                return CompletableFuture.completedFuture(queue);
+            }
+            return vipMembers.onceIdentified(exchange, () -> {
+                String client = exchange.connection().clientId();
+                return client.isEmpty()
+                        ? CompletableFuture.completedFuture(queue)
+                        : queues.call(
+                                exchange,
+                                request.toBuilder().setClientId(client).build(),
+                                timeout);
+            });
+        });
     }
 
     /** A client begins to rebalance after its first heartbeat, which another node may have received. */
@@ -167,6 +190,7 @@ final class CommitHandlers {
                 .setClientId(action == ClassicAction.CLASSIC_OVERWRITE ? "" : client)
                 .setOffset(request.number("commitOffset"))
                 .setVipPort(exchange.connection().isVipPort())
+                .setRecreated(PullPositions.isRecreated(exchange, group, topic))
                 .setConnection(exchange.connection().address())
                 .setFromStart(
                         action == ClassicAction.CLASSIC_ADVANCE
@@ -178,7 +202,7 @@ final class CommitHandlers {
             filters(exchange, group).ifPresent(builder::setFilters);
         }
         ClassicQueueRequest commit = builder.build();
-        return queues.call(exchange, commit, TIMEOUT)
+        return call(exchange, commit, TIMEOUT)
                 .thenCompose(queue -> verify(exchange, commit, queue))
                 .thenApply(queue -> {
                     resets.observe(exchange, topic, commit, queue);
@@ -195,8 +219,10 @@ final class CommitHandlers {
         if (!outcome.getDoubted()) {
             return CompletableFuture.completedFuture(outcome);
         }
-        ClassicQueueRequest verified =
-                commit.toBuilder().setAction(ClassicAction.CLASSIC_ADVANCE).build();
+        ClassicQueueRequest verified = commit.toBuilder()
+                .setClientId(exchange.connection().clientId())
+                .setAction(ClassicAction.CLASSIC_ADVANCE)
+                .build();
         String topic = exchange.request().text("topic");
         return exchange.onLoop(RunningInfo.hasPolled(
                         exchange.connection(), commit.getGroup(), topic, commit.getPartition(), commit.getOffset()))

@@ -48,10 +48,11 @@ public final class ConsumeHandlers {
         StalledResets resets = new StalledResets(rebalances);
         MembershipHandlers membership = new MembershipHandlers(context, queues, versions, cohorts, popMembers);
         membership.register(table);
-        CommitHandlers commits =
-                new CommitHandlers(context, queues, reporter, rebalances, pushGroups, cohorts, splits, resets);
+        VipMembers vipMembers = new VipMembers(context, splits, rebalances);
+        CommitHandlers commits = new CommitHandlers(
+                context, queues, reporter, rebalances, pushGroups, cohorts, splits, resets, vipMembers);
         commits.register(table);
-        new VipMembers(context, splits, rebalances).register(table);
+        vipMembers.register(table);
         new LockHandlers(context, queues, rebalances, readAhead, cohorts, splits, resets).register(table);
         BroadcastOffsets broadcasts = commits.broadcasts();
         OffsetHandlers.register(table, context, broadcasts);

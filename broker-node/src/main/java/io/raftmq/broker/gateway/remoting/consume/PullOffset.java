@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
 import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicOrigin;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ClassicQueueResponse;
@@ -52,18 +53,29 @@ record PullOffset(
         return ClassicPull.newBuilder()
                 .setCommitOffset(commitOffset)
                 .setBroadcast(broadcast)
+                .setRecreated(recreated)
+                .setLite(followsResponses && !push)
                 .setPrefetched(hasPrefetched())
                 .setOwnOffset(followsResponses && !continues() && !given)
                 .setFromStart(push ? awaited : (followsResponses || offset == 0) && recreated);
     }
 
+    /** @param sought the client has asked this node for the offset, and has not read the queue on this connection */
+    ClassicOrigin origin(boolean sought) {
+        if (!followsResponses) {
+            return ClassicOrigin.CLASSIC_CHOSEN;
+        }
+        return sought ? ClassicOrigin.CLASSIC_SOUGHT : ClassicOrigin.CLASSIC_KEPT;
+    }
+
     /** Completes the query whose response {@link #target} needs. A lite pull consumer goes on committing its old offset after a move. */
     ClassicQueueRequest moveRequest(ClassicQueueRequest.Builder query, String connection, boolean ofDeletedTopic) {
         if (followsResponses && !push && !broadcast) {
-            query.setMovedFrom(offset).setConnection(connection);
+            // A query with only a connection is that of a consumer which takes the queue.
+            query.setMovedFrom(offset).setConnection(offset > 0 ? connection : "");
             if (ofDeletedTopic) {
                 // It may have committed its old offset to the new topic already.
-                query.setAction(ClassicAction.CLASSIC_SEEK).setOffset(0);
+                query.setAction(ClassicAction.CLASSIC_SEEK).setOffset(0).setRecreated(true);
             }
         }
         return query.build();

@@ -41,6 +41,9 @@ final class PullPositions {
     private final ConnectionMemory<Key, Position> positions =
             new ConnectionMemory<>((key, position) -> closed.add(new Place(key, position.next()), position.topicUid()));
 
+    /** The queues that a pull consumer has read. Whatever offset it asked for before is out of date. */
+    private final ConnectionMemory<Key, Boolean> served = new ConnectionMemory<>();
+
     private record Place(Key queue, long offset) {}
 
     private record Key(String group, String topic, int partition) {
@@ -112,13 +115,27 @@ final class PullPositions {
 
     ReadFence fence(Pull pull, Topic topic) {
         PullOffset offset = offsetOf(pull);
+        boolean given = !offset.continues() && broadcasts.wasGiven(pull, topic);
         ClassicPull.Builder classic = offset.describe(
-                        !offset.continues() && broadcasts.wasGiven(pull, topic),
+                        given,
                         isAwaited(pull.exchange(), pull.group(), topic, pull.partition()),
                         isRecreated(pull.exchange(), pull.group(), topic))
-                .setClientId(pull.connection().clientId());
+                .setOrigin(
+                        offset.origin(given && (pull.isPush() || served.get(pull.connection(), new Key(pull)) == null)))
+                .setConnection(pull.connection().address())
+                .setClientId(reader(pull));
         filters(pull).ifPresent(classic::setFilters);
         return ReadFence.newBuilder().setGroup(pull.group()).setClassic(classic).build();
+    }
+
+    /** Broadcasting processes that share an id each have their own position, so a recovery's check applies to each connection. */
+    private String reader(Pull pull) {
+        String id = pull.connection().clientId();
+        boolean shared = pull.isBroadcast()
+                && !id.isEmpty()
+                && offsetOf(pull).step() != Step.SERVED
+                && context.relay().processes(pull.group(), id).size() > 1;
+        return shared ? pull.connection().address() : id;
     }
 
     /** Whether the pull has its filter's own position, so that it need not stop for other filters. */
@@ -155,6 +172,8 @@ final class PullPositions {
         Step step = code == ResponseCode.PULL_OFFSET_MOVED ? Step.MOVED : Step.SERVED;
         if (step == Step.MOVED) {
             rebalances.queueDropped(pull.connection(), pull.group());
+        } else if (!pull.isPush()) {
+            served.put(pull.connection(), new Key(pull), true);
         }
         note(pull, new Position(topicUid, fetched.nextOffset(), fetched.minOffset(), fetched.maxOffset(), step));
         return pull.response(code, fetched, pullFrom(pull, topicUid));
@@ -271,7 +290,7 @@ final class PullPositions {
     private ClassicQueueRequest.Builder request(Pull pull, Topic topic) {
         ClassicQueueRequest.Builder request = QueueCalls.request(
                         ClassicAction.CLASSIC_QUERY, pull.group(), topic, pull.partition())
-                .setClientId(pull.connection().clientId());
+                .setClientId(reader(pull));
         filters(pull).ifPresent(request::setFilters);
         return request;
     }

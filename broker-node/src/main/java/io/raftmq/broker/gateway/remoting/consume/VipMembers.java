@@ -17,13 +17,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * Finds the member behind a connection to a VIP port. A consumer asks for members and offsets there, and commits there, but sends
- * its id only to the other port. The id matters if the members' subscriptions differ. Addresses do not tell the processes of a
+ * its id only to the other port. The id matters if the members' subscriptions differ, and after a reset. Addresses do not tell the processes of a
  * host apart, so the connection and the members are asked for their running info, and the answers are compared. Thread-safe.
  */
 final class VipMembers {
@@ -64,14 +65,22 @@ final class VipMembers {
         if (!connection.isVipPort()) {
             return handler.handle(exchange);
         }
-        CompletableFuture<Boolean> before = waiting.get(connection);
-        if (before == null && (!connection.clientId().isEmpty() || !needsId(exchange))) {
+        if (!waiting.containsKey(connection) && (!connection.clientId().isEmpty() || !needsId(exchange))) {
             return handler.handle(exchange);
+        }
+        return onceIdentified(exchange, () -> handler.handle(exchange));
+    }
+
+    /** Continues once the connection has its client's id, or the attempt to find it has failed. */
+    <T> CompletableFuture<T> onceIdentified(Exchange exchange, Supplier<CompletableFuture<T>> then) {
+        ClientConnection connection = exchange.connection();
+        CompletableFuture<Boolean> before = waiting.get(connection);
+        if (before == null && !connection.clientId().isEmpty()) {
+            return then.get();
         }
         CompletableFuture<Boolean> turn = exchange.onLoop(before == null ? identify(exchange) : before);
         waiting.put(connection, turn);
-        return turn.handle((done, thrown) -> waiting.remove(connection, turn))
-                .thenCompose(last -> handler.handle(exchange));
+        return turn.handle((done, thrown) -> waiting.remove(connection, turn)).thenCompose(last -> then.get());
     }
 
     private boolean needsId(Exchange exchange) {

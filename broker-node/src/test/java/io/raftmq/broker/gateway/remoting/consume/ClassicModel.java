@@ -20,17 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A classic group of three consumers on one queue, the events that happen to it, and what must hold.
  *
- * <p>The broker has three known limits, in which a message can be skipped. The model avoids them:
- *
- * <ol>
- *   <li>After a reset, a recreated topic or the end of a split, the late commit of a member that had the queue before still counts if it is a lite pull
- *       consumer, if the leader has changed since, or if a member has not named itself on its connection.
- *       The same holds for a lite pull consumer that a recovery has moved.
- *   <li>A partition remembers only its last recovery. A recovery or recreation also loses the mark of a lite pull consumer's earlier move.
- *   <li>Until a group has committed, only the leader knows where it began. Under a new leader a split of a queue that is not young may start after that offset.
- * </ol>
- *
- * <p>Not modelled: seeks, retries, cohorts that stand by, {@link ReadAhead}, VIP ports, and nodes that disagree about the members.
+ * <p>Not modelled: seeks, retries, cohorts that stand by, {@link ReadAhead}, and nodes that disagree about the members.
  */
 final class ClassicModel {
     enum Action {
@@ -51,6 +41,8 @@ final class ClassicModel {
         REASSIGN(3),
         RECONNECT(2),
         CRASH(2),
+        /** A restart with or without the VIP channel. */
+        CHANGE_CHANNEL(2),
         RESTART_GATEWAY(2),
         CHANGE_LEADER(3),
         TRIM(1),
@@ -81,8 +73,6 @@ final class ClassicModel {
     private static final int ALL = 1_000;
 
     private static final Set<Action> CAUSES_OF_MOVES = EnumSet.range(Action.TRIM, Action.RECOVER);
-    private static final Set<Action> HIDE_FORMER_OWNERS =
-            EnumSet.of(Action.CHANGE_LEADER, Action.RECOVER, Action.RECONNECT, Action.RESTART_GATEWAY);
 
     private final Kind kind;
     private final ModelQueue queue = new ModelQueue();
@@ -94,7 +84,7 @@ final class ClassicModel {
     private final TreeMap<Long, Set<Message>> reopened = new TreeMap<>();
 
     private final Set<Action> happened = EnumSet.noneOf(Action.class);
-    private boolean ownersOverlapped;
+    private final Set<Message> passedOverAtRecovery = new LinkedHashSet<>();
     private int firstInLine;
     private long recoveredIndex;
 
@@ -131,66 +121,21 @@ final class ClassicModel {
     /** @throws AssertionError if an invariant is violated */
     void run(List<Event> history) {
         for (Event event : history) {
-            handOverBefore(event.action());
-            catchUpBefore(event.action());
             happened.add(event.action());
             apply(event.action(), consumers.get(event.consumer()), event.choice());
-            handOverAfterReset();
+            waiveForgottenSplit();
             check(event, consumers.get(event.consumer()));
         }
         settle();
     }
 
-    /** Limit 1. */
-    private void handOverAfterReset() {
-        if (happened.contains(Action.RESET)
-                || happened.contains(Action.RECREATE)
-                || (happened.contains(Action.CHANGE_FILTER) && queue.wasReset())
-                || (kind == Kind.LITE_PULL && happened.contains(Action.RECOVER))) {
-            for (ModelConsumer consumer : consumers) {
-                if (isAssigned(consumer)) {
-                    continue;
-                }
-                if (kind == Kind.LITE_PULL || !consumers.stream().allMatch(gateway::knows)) {
-                    handOver(consumer);
-                } else {
-                    ownersOverlapped |= consumer.mayCommit();
-                }
-            }
-        }
-    }
-
-    /** Limit 1. */
-    private void handOverBefore(Action action) {
-        if (ownersOverlapped && HIDE_FORMER_OWNERS.contains(action)) {
-            consumers.forEach(ClassicModel::handOver);
-            ownersOverlapped = false;
-        }
-    }
-
-    private static void handOver(ModelConsumer consumer) {
-        consumer.rebalance(false, false);
-        consumer.deliverCommits();
-    }
-
-    /** Limit 2. */
-    private void catchUpBefore(Action action) {
-        boolean losesState = action == Action.RECOVER || action == Action.RECREATE;
-        if ((action == Action.RECOVER && happened.contains(Action.RECOVER))
-                || (losesState && kind == Kind.LITE_PULL && moves() > 0)) {
-            settle();
-        }
-    }
-
-    /** Limit 3. */
-    private void forgetUnstoredStart() {
-        boolean leaderChanged = happened.contains(Action.CHANGE_LEADER) || happened.contains(Action.RECOVER);
+    /** A known limit: if a recovery loses all of a group's offsets, nothing tells that its filters differed before they became one. */
+    private void waiveForgottenSplit() {
         if (kind != Kind.BROADCAST
-                && leaderChanged
-                && queue.start() > 0
-                && queue.committed() < 0
-                && !happened.contains(Action.RECREATE)) {
-            consumers.forEach(consumer -> consumer.owed.removeIf(consumer::hasFetched));
+                && happened.contains(Action.CHANGE_FILTER)
+                && gateway.filters.size() == 1
+                && queue.committed() < 0) {
+            waive(passedOverAtRecovery::contains);
         }
     }
 
@@ -213,11 +158,12 @@ final class ClassicModel {
             case REASSIGN -> firstInLine = consumers.indexOf(consumer);
             case RECONNECT -> consumer.disconnect();
             case CRASH -> consumer.crash();
-            case RESTART_GATEWAY -> restartGateway();
-            case CHANGE_LEADER -> {
-                queue.changeLeader();
-                forgetUnstoredStart();
+            case CHANGE_CHANNEL -> {
+                consumer.crash();
+                consumer.vip = !consumer.vip;
             }
+            case RESTART_GATEWAY -> restartGateway();
+            case CHANGE_LEADER -> queue.changeLeader();
             case TRIM -> trim(retainedOffset(choice));
             case RESET -> reset(retainedOffset(choice));
             case RECREATE -> recreate();
@@ -339,7 +285,6 @@ final class ClassicModel {
         if (offset < queue.end()) {
             queue.trimBefore(offset);
             waive(message -> message.offset < queue.start());
-            forgetUnstoredStart();
         }
     }
 
@@ -365,7 +310,8 @@ final class ClassicModel {
     private void recover(long lastKept) {
         restartGateway();
         queue.recover(lastKept);
-        forgetUnstoredStart();
+        consumers.forEach(consumer ->
+                queue.messages.stream().filter(consumer::hasPassedOver).forEach(passedOverAtRecovery::add));
         waive(message -> message.offset >= queue.end());
         reopened.tailMap(lastKept, false).values().forEach(messages -> waive(messages::contains));
         reopened.clear();

@@ -23,7 +23,7 @@ class ClassicModelTest {
     private static final int HISTORIES = Integer.getInteger("classic.histories", 500);
 
     /**
-     * These histories are known to pass, and the seed selects among them: an unrelated commit must not fail on a rare form of a known limit.
+     * These histories are known to pass, and the seed selects among them: an unrelated commit must not fail on a rare history.
      * A higher count explores new ones. Run all of them after changing the model.
      */
     private static final int KNOWN_HISTORIES = 10_000;
@@ -48,6 +48,9 @@ class ClassicModelTest {
         "ORDERLY, CHANGE_FILTER 0 229; WORK 1 19; CHANGE_FILTER 2 242; RESTART_GATEWAY 0 180; PRODUCE 0 169; WORK 0 131;"
                 + " RECREATE 2 74; PULL 1 188; CHANGE_FILTER 1 198; PRODUCE 1 55; COMMIT 0 169",
         "PUSH, REBALANCE 0 45; CHANGE_FILTER 0 248; PRODUCE 0 58; PULL 0 161; CHANGE_LEADER 1 121",
+        "LITE_PULL, WORK 0 94; PRODUCE 1 78; CHANGE_FILTER 0 116; PULL 0 33; CHANGE_FILTER 0 230; CHANGE_LEADER 1 204",
+        "LITE_PULL, PRODUCE 0 222; REASSIGN 1 122; WORK 1 92; REASSIGN 0 69; REBALANCE 0 245; RECREATE 0 210; PULL 1 165",
+        "BROADCAST, PRODUCE 1 230; WORK 1 228; RECOVER 1 143; PRODUCE 1 145; RECOVER 1 120",
         "BROADCAST, WORK 0 226; PRODUCE 2 80; PRODUCE 2 14; PULL 0 3; RECOVER 0 61"
     })
     void aKnownHistoryHolds(Kind kind, String events) {

@@ -28,6 +28,7 @@ final class ModelConsumer {
     int filter = 1;
     int moves;
     boolean reportsCache = true;
+    boolean vip;
 
     /** The messages that a listener must still see. The members of a clustering group share the set. */
     final Set<Message> owed;
@@ -78,12 +79,8 @@ final class ModelConsumer {
         return next != NONE;
     }
 
-    boolean mayCommit() {
-        return hasQueue() || !commits.isEmpty();
-    }
-
-    boolean hasFetched(Message message) {
-        return message.offset < next;
+    boolean hasPassedOver(Message message) {
+        return message.offset < next && !prefetched.contains(message);
     }
 
     /** Its running info. */
@@ -137,10 +134,12 @@ final class ModelConsumer {
         }
         next = response.next();
         for (Message message : response.messages()) {
+            boolean collides = prefetched.stream().anyMatch(other -> other.offset == message.offset);
             prefetched.add(message);
             if (cached.add(message.offset)) {
                 lastCached = message.offset;
-            } else {
+            }
+            if (collides) {
                 // The client takes it for the cached message at that offset, and commits it with that one. No broker
                 // can tell.
                 owed.remove(message);

@@ -44,6 +44,9 @@ final class ModelGateway {
         /** Empty until the first heartbeat. */
         String client = "";
 
+        /** Whether {@link VipMembers} has found the member behind its second connection. */
+        boolean vipIdentified;
+
         long topicUid;
         long next = -1;
         Step step = Step.REQUESTED;
@@ -73,10 +76,6 @@ final class ModelGateway {
         connection(client).client = client.id;
     }
 
-    boolean knows(ModelConsumer client) {
-        return !connection(client).client.isEmpty();
-    }
-
     void disconnect(ModelConsumer client) {
         Connection connection = connections.remove(client);
         if (connection != null && connection.next >= 0) {
@@ -92,10 +91,8 @@ final class ModelGateway {
 
     /** The committed offset, or the start of the queue. */
     long query(ModelConsumer client) {
-        long offset = queue.call(request(client, ClassicAction.CLASSIC_QUERY)
-                        .setConnection(connection(client).address)
-                        .build())
-                .getOffset();
+        long offset =
+                call(client, offsetRequest(client, ClassicAction.CLASSIC_QUERY)).getOffset();
         return offset >= 0 ? offset : queue.start();
     }
 
@@ -114,11 +111,11 @@ final class ModelGateway {
     void commit(ModelConsumer client, long offset) {
         Connection connection = connection(client);
         ClassicAction action = client.isPush() ? ClassicAction.CLASSIC_ADVANCE : ClassicAction.CLASSIC_SEEK;
-        var commit = request(client, fault == Fault.COMMITS_OVERRIDE_RESETS ? ClassicAction.CLASSIC_OVERWRITE : action)
+        var commit = offsetRequest(
+                        client, fault == Fault.COMMITS_OVERRIDE_RESETS ? ClassicAction.CLASSIC_OVERWRITE : action)
                 .setOffset(offset)
-                .setConnection(connection.address)
                 .setFromStart(isRecreated());
-        ClassicQueueResponse outcome = queue.call(commit.build());
+        ClassicQueueResponse outcome = call(client, commit);
         if (outcome == null) {
             return;
         }
@@ -171,6 +168,8 @@ final class ModelGateway {
             }
         }
         var fence = pull.describe(given || fault == Fault.OWN_OFFSETS_NOT_REPORTED, isRecreated(), isRecreated())
+                .setOrigin(pull.origin(given && !pull.continues()))
+                .setConnection(connection.address)
                 .setClientId(connection.client);
         filters(client).ifPresent(fence::setFilters);
         ErrorCode refusal = queue.fetch(fence.build(), offset);
@@ -245,6 +244,26 @@ final class ModelGateway {
                     .forEach(all::addOthers);
         }
         return Optional.of(all.build());
+    }
+
+    private @Nullable ClassicQueueResponse call(ModelConsumer client, ClassicQueueRequest.Builder request) {
+        ClassicQueueResponse response = queue.call(request.build());
+        if (response == null || !client.vip || !response.getNeedsClientId()) {
+            return response;
+        }
+        connection(client).vipIdentified = true;
+        return queue.call(request.setClientId(connection(client).client).build());
+    }
+
+    /** With the VIP channel, queries and commits use a connection that gets no heartbeat. */
+    private ClassicQueueRequest.Builder offsetRequest(ModelConsumer client, ClassicAction action) {
+        Connection connection = connection(client);
+        var request = request(client, action)
+                .setConnection((client.vip ? "VIP " : "") + connection.address)
+                .setVipPort(client.vip)
+                .setRecreated(isRecreated());
+        connection.vipIdentified |= request.hasFilters();
+        return client.vip && !connection.vipIdentified ? request.clearClientId() : request;
     }
 
     private ClassicQueueRequest.Builder request(ModelConsumer client, ClassicAction action) {

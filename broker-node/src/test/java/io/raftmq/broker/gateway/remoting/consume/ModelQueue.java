@@ -58,11 +58,6 @@ final class ModelQueue {
         return stored == null ? CommittedOffset.NONE : stored.offset();
     }
 
-    boolean wasReset() {
-        CommittedOffset stored = partition.machine.groups().committed(GROUP);
-        return stored != null && stored.resets() > 0;
-    }
-
     long lastIndex() {
         return partition.index;
     }
@@ -75,6 +70,7 @@ final class ModelQueue {
         partition.commitAll();
         partition.now += ms;
         leadingMs += ms;
+        partition.leader.classic().ageLocks(now());
     }
 
     List<Message> produce(int... tags) {
@@ -152,6 +148,7 @@ final class ModelQueue {
                 .setOffset(queue.offset())
                 .setResetPending(queue.resetPending())
                 .setLockHolder(queue.holder())
+                .setNeedsClientId(ClassicDecider.needsClientId(request, queue, partition.now))
                 .setDoubted(classic.isDoubted(request, queue));
         classic.reusedFrom(request.getClientId(), queue, partition.now).ifPresent(response::setReusedFrom);
         return response.build();
@@ -169,6 +166,9 @@ final class ModelQueue {
         }
         if (classic.verifiesClients(partition.now)) {
             classic.verifyWithPull(fence, offset, 1, now());
+        }
+        if (classic.isFirstPull(fence) && classic.storeFirstPull(fence, offset, 1, now()) != null) {
+            partition.commitAll();
         }
         Decision.Refused<ClassicQueue> refused = classic.checkPull(fence, offset, now());
         if (refused != null) {

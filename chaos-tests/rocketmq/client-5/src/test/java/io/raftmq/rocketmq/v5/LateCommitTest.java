@@ -21,11 +21,14 @@ import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.impl.factory.MQClientInstance;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LateCommitTest {
     /** Its commit equals the one from before the reset, so the node has to ask the client. */
-    @Test
-    void aLitePullConsumerThatHasCaughtUpAfterAResetCommits() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLitePullConsumerThatHasCaughtUpAfterAResetCommits(boolean vip) throws Exception {
         assumeTrue(Broker.isRaftMq(), "RocketMQ stores whatever is committed");
         try (Clients clients = new Clients()) {
             TestTopic topic = TestTopic.create(clients, 1);
@@ -33,6 +36,7 @@ class LateCommitTest {
             DefaultLitePullConsumer consumer =
                     clients.add(new DefaultLitePullConsumer(group), DefaultLitePullConsumer::shutdown);
             consumer.subscribe(topic.name(), "*");
+            consumer.setVipChannelEnabled(vip);
             consumer.start();
             MQClientInstance tool = topic.producer().getDefaultMQProducerImpl().getMqClientFactory();
             OffsetStore offsets = new RemoteBrokerOffsetStore(tool, group);

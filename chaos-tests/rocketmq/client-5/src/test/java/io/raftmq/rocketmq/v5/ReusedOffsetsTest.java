@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftmq.rocketmq.Broker;
 import io.raftmq.rocketmq.Clients;
 import io.raftmq.simulation.Simulation;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Pattern;
@@ -23,6 +25,11 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.netty.NettyClientConfig;
+import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.heartbeat.MessageModel;
 import org.junit.jupiter.api.Test;
 
@@ -123,6 +130,8 @@ class ReusedOffsetsTest {
                 throw new AssertionError("the new message at its offset was sent back");
             });
 
+            processesWithOneIdAreEachMovedBack(address);
+
             // After the send-back: a recreated topic leads to an offset reset, which resumes a suspended consumer.
             broker.raftmq("topic", "create", FORGOTTEN, "--partitions", "1");
             produce(broker, FORGOTTEN, "again-0", "again-1");
@@ -189,5 +198,46 @@ class ReusedOffsetsTest {
         client.setPollNameServerInterval(500);
         client.setHeartbeatBrokerInterval(500);
         return client;
+    }
+
+    /** Request by request, since the consumers of one JVM cannot share an id. */
+    private static void processesWithOneIdAreEachMovedBack(String address) throws Exception {
+        List<NettyRemotingClient> connections = new ArrayList<>();
+        try {
+            for (int process = 0; process < 2; process++) {
+                var connection = new NettyRemotingClient(new NettyClientConfig());
+                connections.add(connection);
+                connection.start();
+                RemotingCommand heartbeat = RemotingCommand.createRequestCommand(RequestCode.HEART_BEAT, null);
+                heartbeat.setBody("""
+    {"clientID": "host@DEFAULT", "consumerDataSet": [{"groupName": "twins", "messageModel": "BROADCASTING",
+     "subscriptionDataSet": [{"topic": "orders"}]}]}""".getBytes(StandardCharsets.UTF_8));
+                connection.invokeSync(address, heartbeat, Clients.TIMEOUT_MS);
+                for (String offset : List.of("2", "0")) {
+                    RemotingCommand pull = RemotingCommand.createRequestCommand(RequestCode.PULL_MESSAGE, null);
+                    Map.of(
+                                    "consumerGroup",
+                                    "twins",
+                                    "topic",
+                                    TOPIC,
+                                    "queueId",
+                                    "0",
+                                    "queueOffset",
+                                    offset,
+                                    "maxMsgNums",
+                                    "1",
+                                    "sysFlag",
+                                    "0")
+                            .forEach(pull::addExtField);
+                    assertThat(connection
+                                    .invokeSync(address, pull, Clients.TIMEOUT_MS)
+                                    .getCode())
+                            .as("process %d at offset %s", process, offset)
+                            .isEqualTo(offset.equals("0") ? ResponseCode.SUCCESS : ResponseCode.PULL_OFFSET_MOVED);
+                }
+            }
+        } finally {
+            connections.forEach(NettyRemotingClient::shutdown);
+        }
     }
 }
