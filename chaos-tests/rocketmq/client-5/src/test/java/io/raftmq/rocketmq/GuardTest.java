@@ -17,6 +17,7 @@ import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.netty.NettyClientConfig;
 import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
@@ -146,6 +147,45 @@ class GuardTest {
                 .hasStackTraceContaining("user shop may not send to topic");
         assertThat(admin("root").fetchAllTopicList().getTopicList()).contains(topic);
         assertThat(admin("shop").fetchAllTopicList().getTopicList()).doesNotContain(topic);
+    }
+
+    @Test
+    void aPushConsumerContinuesBehindRetriesThatItMayNotRead() throws Exception {
+        String own = Clients.name("shop");
+        String former = Clients.name("payroll");
+        String group = Clients.name("shop");
+        DefaultMQProducer producer = producer(hook("root", SECRET));
+        producer.send(Clients.message(own, "a", "order"));
+        MessageQueue queue =
+                producer.send(Clients.message(former, "a", "salary")).getMessageQueue();
+        DefaultMQAdminExt admin = admin("root");
+        String address = admin.examineBrokerClusterInfo()
+                .getBrokerAddrTable()
+                .get("raftmq")
+                .selectBrokerAddr();
+        admin.updateConsumeOffset(address, group, new MessageQueue(former, "raftmq", queue.getQueueId()), 1);
+        Clients.await(
+                "the group's registration", () -> broker.raftmq("group", "list").contains(group));
+        for (String origin : List.of(former, own, former, former, own)) {
+            Message retry = Clients.message("%RETRY%" + group, "retry", origin);
+            retry.getProperties().put("RETRY_TOPIC", origin);
+            producer.send(retry);
+        }
+
+        DefaultMQPushConsumer consumer = clients.add(
+                new DefaultMQPushConsumer(group, hook("shop", SECRET), new AllocateMessageQueueAveragely()),
+                DefaultMQPushConsumer::shutdown);
+        consumer.setUseTLS(true);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.subscribe(own, "*");
+        List<MessageExt> received = Clients.collect(consumer);
+        Clients.await("the last retry", () -> received.stream().anyMatch(message -> message.getQueueOffset() == 4));
+
+        assertThat(received).extracting(MessageExt::getTopic).containsOnly(own);
+        assertThat(received).extracting(MessageExt::getQueueOffset).contains(1L, 4L);
+        assertThat(broker.raftmq("dlq", "list", group).lines())
+                .filteredOn(line -> line.contains("%RETRY%"))
+                .hasSize(3);
     }
 
     @Test
