@@ -158,8 +158,18 @@ groups:
         annotations:
           summary: The clock of {{ $labels.instance }} differs from the other nodes' by {{ $value | humanizeDuration }}
           description: >-
-            One wrong clock of three does no harm; a second one shifts timers, leases and retention. Check time synchronization
+            One wrong clock of three does no harm; a second one shifts delivery times and store times. Check time synchronization
             (NTP) on this machine. See docs/operations/recovery.md#a-wrong-clock.
+
+      - alert: RaftmqExpirySuspended
+        expr: raftmq_expiry_suspended_messages > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: After a jump in time or an outage, {{ $value }} unconsumed messages on {{ $labels.instance }} are about to expire
+          description: >-
+            They are deleted when retention.grace-period ends; raftmq doctor names the topics and the time left. If the date is wrong,
+            correct it. Otherwise start the consumers, or raise the setting. See docs/operations/clocks.md.
 
       - alert: RaftmqLogWritesSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(raftmq_log_write_seconds_bucket[5m]))) > 0.1

@@ -12,6 +12,7 @@ import io.raftmq.broker.cluster.MetadataFreshness;
 import io.raftmq.broker.cluster.NodeAddresses;
 import io.raftmq.broker.cluster.NodeAgent;
 import io.raftmq.broker.cluster.PartitionReports;
+import io.raftmq.broker.cluster.clock.ClusterClock;
 import io.raftmq.broker.cluster.identity.DataDirectory;
 import io.raftmq.broker.cluster.identity.IdentityException;
 import io.raftmq.broker.cluster.identity.RaftNameFile;
@@ -75,6 +76,7 @@ import io.raftmq.client.wire.proto.ListenerInfo;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Node;
 import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.FaultHandler;
@@ -99,6 +101,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,7 +130,8 @@ final class NodeAssembly {
             RaftStore store,
             ScheduledExecutorService timer,
             MetadataService meta,
-            MetadataForwarder metaForwarder) {}
+            MetadataForwarder metaForwarder,
+            ClusterClock clock) {}
 
     /** The hosted partitions, not started yet. */
     record Hosting(NodeAgent agent, NodeServices services, NodeView view) {}
@@ -234,7 +238,13 @@ final class NodeAssembly {
         meta.onChange(new ChangeLog(meta.image(), change -> changes.info("node {}: {}", config.nodeId(), change)));
         MetadataForwarder metaForwarder = new MetadataForwarder(
                 meta, network.links(), config.initialNodes(), config.limits().requestTimeout(), timer);
-        return new Storage(self, store, timer, meta, metaForwarder);
+        ClusterClock clock = opened.add(new ClusterClock(
+                config.dataDir(),
+                () -> store.medianClockMillis(
+                        meta.image().nodes().values().stream().map(Node::peer).collect(Collectors.toSet()),
+                        System.currentTimeMillis())));
+        clock.start();
+        return new Storage(self, store, timer, meta, metaForwarder, clock);
     }
 
     Hosting hostPartitions(
@@ -378,6 +388,8 @@ final class NodeAssembly {
                 Startup.endpoints(meta::image),
                 storage.store()::medianClockMillis,
                 System::nanoTime,
+                storage.clock()::uptime,
+                () -> settings.current().number(Setting.RETENTION_GRACE_PERIOD),
                 group -> freshness.isFresh()
                         ? meta.image().settingsOf(group)
                         : meta.image().settingsOf(group).keepingDeadLetters(),
@@ -430,6 +442,7 @@ final class NodeAssembly {
                 network.server(),
                 network.links(),
                 network.loops(),
+                storage.clock()::nowMs,
                 hosting.services().counters().refusals());
         DueChecks checks = new DueChecks(config.nodeId(), peers, api::image);
         checks.start(partitions::findDueChecks, storage.timer());

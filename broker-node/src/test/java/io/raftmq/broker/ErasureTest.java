@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.cluster.PartitionReports;
+import io.raftmq.broker.cluster.clock.Uptime;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
@@ -120,6 +121,8 @@ class ErasureTest {
                 peer -> null,
                 store::medianClockMillis,
                 System::nanoTime,
+                () -> Uptime.NONE,
+                () -> 0,
                 group -> GroupSettings.DEFAULT,
                 () -> FeatureLevel.SUPPORTED,
                 () -> false,

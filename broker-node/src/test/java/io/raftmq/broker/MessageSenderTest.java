@@ -99,6 +99,7 @@ class MessageSenderTest {
                 node.view().server(),
                 null,
                 loops,
+                System::currentTimeMillis,
                 node.view().counters().refusals()));
     }
 

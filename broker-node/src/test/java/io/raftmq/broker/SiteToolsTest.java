@@ -58,7 +58,7 @@ class SiteToolsTest {
             Nodes.await(
                     "the standby has applied an entry",
                     () -> cluster.node(2).view().partitions().all().stream()
-                            .anyMatch(copy -> copy.status().groupTimeMs() > 0));
+                            .anyMatch(copy -> copy.status().lastEntryMs() > 0));
 
             sites.stopSite(SiteCluster.A);
             via = 2;

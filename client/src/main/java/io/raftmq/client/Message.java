@@ -34,6 +34,7 @@ public final class Message {
     private final int flag;
     private final int priority;
     private final @Nullable Instant deliverAt;
+    private final @Nullable Duration delay;
     private final @Nullable Duration timeToLive;
     private final int delayLevel;
 
@@ -58,6 +59,7 @@ public final class Message {
         Checks.require(keys.size() <= MAX_KEYS, "a message must have at most " + MAX_KEYS + " keys");
         priority = builder.priority;
         deliverAt = builder.deliverAt;
+        delay = builder.delay;
         delayLevel = builder.delayLevel;
         timeToLive = builder.timeToLive;
         Checks.require(
@@ -155,6 +157,11 @@ public final class Message {
         return deliverAt;
     }
 
+    /** The delay that {@link #deliverAt()} was computed from; null if it was set as a time, or not at all. */
+    public @Nullable Duration delay() {
+        return delay;
+    }
+
     /**
      * Returns how long the message may be delivered after it enters the queue (for a delayed message, after it is due),
      * by the broker's clock. It is 1 ms to 10 years, or null for as long as the message is retained.
@@ -182,6 +189,7 @@ public final class Message {
         same.flag = flag;
         same.priority = priority;
         same.deliverAt = deliverAt;
+        same.delay = delay;
         same.timeToLive = timeToLive;
         same.delayLevel = delayLevel;
         return same;
@@ -207,6 +215,7 @@ public final class Message {
         private int flag;
         private int priority;
         private @Nullable Instant deliverAt;
+        private @Nullable Duration delay;
         private @Nullable Duration timeToLive;
         private int delayLevel;
 
@@ -313,13 +322,16 @@ public final class Message {
          */
         public Builder deliverAt(@Nullable Instant value) {
             deliverAt = value;
+            delay = null;
             delayLevel = 0;
             return this;
         }
 
-        /** Like {@link #deliverAt(Instant)}, with a delay counted from this call by the client's clock. */
+        /** Like {@link #deliverAt(Instant)}, with a delay counted from this call. It holds even if clocks are wrong; the time that the send takes is added. */
         public Builder delay(Duration value) {
-            return deliverAt(Instant.now().plus(Checks.notNull(value, "delay")));
+            deliverAt(Instant.now().plus(Checks.notNull(value, "delay")));
+            delay = value;
+            return this;
         }
 
         /**
@@ -327,10 +339,11 @@ public final class Message {
          * 10 min, 20 min, 30 min, 1 h and 2 h. Level 0 removes the delay.
          */
         public Builder delayLevel(int value) {
-            deliverAt(
-                    value < 1 || value > DelayLevels.COUNT
-                            ? null
-                            : Instant.now().plus(DelayLevels.of(value)));
+            if (value < 1 || value > DelayLevels.COUNT) {
+                deliverAt(null);
+            } else {
+                delay(DelayLevels.of(value));
+            }
             delayLevel = value;
             return this;
         }

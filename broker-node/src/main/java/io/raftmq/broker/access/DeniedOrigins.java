@@ -76,6 +76,7 @@ public final class DeniedOrigins {
                 copy.priority(),
                 copy.transactionId(),
                 copy.reconsumeTimes(),
-                copy.ttlMs());
+                copy.ttlMs(),
+                copy.delayMs());
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.admin;
 
+import io.raftmq.broker.replica.host.ClockWatch;
 import io.raftmq.store.check.CheckCounters;
 import io.raftmq.store.raft.Scrubber;
 
@@ -74,5 +75,17 @@ final class StoreMetrics {
                 "clock.offset.seconds",
                 "How far this node's clock is ahead of the median of the other nodes' clocks",
                 () -> node.store().clockOffsetMillis() / 1000.0);
+        meters.gauge(
+                "clock.partition.error.seconds",
+                "The most that a partition led here is ahead of its replicas' clocks, or behind if negative; 0 from feature level 5",
+                () -> ClockWatch.errorMs(node.partitions()) / 1000.0);
+        meters.gauge(
+                "expiry.grace.seconds",
+                "Time until expiry resumes after a jump in time; 0 if it is not suspended",
+                () -> ClockWatch.pending(node.partitions()).leftMs() / 1000.0);
+        meters.gauge(
+                "expiry.suspended.messages",
+                "Unconsumed messages, dead letters and open transactions that expire when the grace period ends",
+                () -> ClockWatch.pending(node.partitions()).total());
     }
 }

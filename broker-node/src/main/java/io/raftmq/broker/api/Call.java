@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,9 @@ public interface Call {
     default boolean mayCopy(long bytes) {
         return true;
     }
+
+    /** Has the response's header converted before it is sent. Only calls to a partition's leader support it. */
+    default void convertAnswer(UnaryOperator<MessageLite> conversion) {}
 
     default void answer(MessageLite header) {
         answer(header, Payload.EMPTY);

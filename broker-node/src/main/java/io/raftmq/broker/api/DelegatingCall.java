@@ -5,6 +5,7 @@ import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.Failure;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Passes everything to another call. Subclasses observe or change the response. */
@@ -18,6 +19,11 @@ public abstract class DelegatingCall implements Call {
     @Override
     public void answer(MessageLite header, Payload payload, Runnable lost) {
         call.answer(header, payload, lost);
+    }
+
+    @Override
+    public void convertAnswer(UnaryOperator<MessageLite> conversion) {
+        call.convertAnswer(conversion);
     }
 
     @Override
@@ -48,6 +54,11 @@ public abstract class DelegatingCall implements Call {
     @Override
     public ByteBuf payload() {
         return call.payload();
+    }
+
+    @Override
+    public int payloadBytes() {
+        return call.payloadBytes();
     }
 
     @Override

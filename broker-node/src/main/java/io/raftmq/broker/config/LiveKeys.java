@@ -22,13 +22,22 @@ public final class LiveKeys {
     static final String LOGGER = "log.level.";
 
     static final Map<Setting, ToLongFunction<BrokerConfig>> NUMBERS = new EnumMap<>(Map.of(
-            Setting.DISK_TRIM_PERCENT, config -> config.storage().trimPercent(),
-            Setting.DISK_REFUSE_PERCENT, config -> config.storage().refusePercent(),
-            Setting.NET_MAX_CONNECTIONS, config -> config.net().maxConnections(),
-            Setting.NET_MAX_CONNECTIONS_PER_ADDRESS, config -> config.net().maxConnectionsPerAddress(),
-            Setting.CATCH_UP_CPU_PERCENT, config -> config.limits().catchUpCpuPercent(),
-            Setting.PARTITION_COPY_RATE, config -> config.limits().copyBytesPerSecond(),
-            Setting.SCRUB_RATE, config -> config.storage().scrubRate()));
+            Setting.DISK_TRIM_PERCENT,
+            config -> config.storage().trimPercent(),
+            Setting.DISK_REFUSE_PERCENT,
+            config -> config.storage().refusePercent(),
+            Setting.NET_MAX_CONNECTIONS,
+            config -> config.net().maxConnections(),
+            Setting.NET_MAX_CONNECTIONS_PER_ADDRESS,
+            config -> config.net().maxConnectionsPerAddress(),
+            Setting.CATCH_UP_CPU_PERCENT,
+            config -> config.limits().catchUpCpuPercent(),
+            Setting.PARTITION_COPY_RATE,
+            config -> config.limits().copyBytesPerSecond(),
+            Setting.RETENTION_GRACE_PERIOD,
+            config -> config.startupValues().number(Setting.RETENTION_GRACE_PERIOD),
+            Setting.SCRUB_RATE,
+            config -> config.storage().scrubRate()));
 
     private static final Pattern LOGGER_KEY = Pattern.compile("log\\.level\\.(?!(?i:root)$)[\\w$][\\w$.]{0,199}");
     private static final int MAX_CHARS = 255;

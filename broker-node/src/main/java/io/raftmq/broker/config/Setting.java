@@ -648,6 +648,13 @@ public enum Setting {
             100,
             3_600_000,
             "How often a leader checks for messages whose retention has expired."),
+    RETENTION_GRACE_PERIOD(
+            "retention.grace-period",
+            ValueKind.DURATION,
+            "1h",
+            0,
+            365 * 86_400_000L,
+            "Running time for which messages, dead letters and open transactions do not expire after an outage or a jump of the clocks of a minute or more. Size limits and disk pressure still apply."),
     RETENTION_CARRY_FROM(
             "retention.carry-from",
             ValueKind.SIZE,

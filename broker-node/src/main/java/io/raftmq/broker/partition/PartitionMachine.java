@@ -10,6 +10,7 @@ import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.StateSizes;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.partition.query.DeadLetterQueues;
 import io.raftmq.broker.partition.query.GroupLedgers;
@@ -191,6 +192,11 @@ public final class PartitionMachine {
     /** Bytes of the retained batches. */
     public long retainedBytes() {
         return state().head.storedBytes() - state().head.trimmedBytes();
+    }
+
+    /** How group time maps to the clocks. */
+    public Timeline timeline() {
+        return leader == null ? state().head.timeline() : leader.time().timeline();
     }
 
     /** Group time of the last entry, ms; never goes back. 0 before the first. */

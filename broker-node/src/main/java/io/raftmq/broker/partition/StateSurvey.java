@@ -9,6 +9,7 @@ import io.raftmq.broker.partition.format.TransactionValues;
 import io.raftmq.broker.partition.format.UnreadableEntryException;
 import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.broker.partition.state.PartitionHead;
 import io.raftmq.client.wire.BatchTraits;
 import io.raftmq.client.wire.proto.RestoreSurvey;
@@ -35,7 +36,13 @@ public final class StateSurvey {
         RestoreSurvey.Builder sum = rows.getBefore().toBuilder();
         try {
             for (int i = 0; i < rows.getKeysCount(); i++) {
-                count(rows.getKeys(i).toByteArray(), rows.getValues(i).toByteArray(), rows, settings, nowMs, sum);
+                count(
+                        rows.getKeys(i).toByteArray(),
+                        rows.getValues(i).toByteArray(),
+                        rows,
+                        settings,
+                        nowMs - sum.getClockOffsetMs(),
+                        sum);
             }
         } catch (UnreadableEntryException | IndexOutOfBoundsException | BufferUnderflowException e) {
             throw new IllegalArgumentException("the backup's state cannot be read: " + e.getMessage(), e);
@@ -51,9 +58,15 @@ public final class StateSurvey {
             long nowMs,
             RestoreSurvey.Builder sum) {
         if (isLike(key, StateKeys.head())) {
-            Pauses earlier = PartitionHead.decode(value).pauses();
+            PartitionHead head = PartitionHead.decode(value);
+            Timeline timeline = head.timeline().afterGrace();
+            sum.setClockOffsetMs(timeline.offsetMs());
+            Pauses earlier = head.pauses();
             Pauses pauses = terms.getPausesDeadlines() ? earlier.pausedAt(terms.getTimeMs()) : earlier;
-            sum.setRetentionCutoffMs(terms.getRetentionMs() < 0 ? 0 : pauses.cutoff(nowMs, terms.getRetentionMs()));
+            sum.setRetentionCutoffMs(
+                    terms.getRetentionMs() < 0
+                            ? 0
+                            : pauses.cutoff(timeline, 0, nowMs - timeline.offsetMs(), terms.getRetentionMs()));
         } else if (isLike(key, StateKeys.queue(0))) {
             QueueEntry batch = StateValues.queueEntry(StateKeys.longOf(key), value);
             sum.setMessages(sum.getMessages() + batch.count());

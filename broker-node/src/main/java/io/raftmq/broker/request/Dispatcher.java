@@ -99,12 +99,16 @@ public final class Dispatcher implements RequestHandler {
                         call,
                         () -> attempt(api, call, () -> {
                             guard.check(api, call);
-                            handler.accept(audited(api, call));
+                            handler.accept(wrapped(api, call));
                         }));
             } else {
-                handler.accept(audited(api, call));
+                handler.accept(wrapped(api, call));
             }
         });
+    }
+
+    private Call wrapped(ApiKey<?, ?> api, Call call) {
+        return api.isForPartitionLeader() ? new PartitionCall(audited(api, call)) : audited(api, call);
     }
 
     private Call audited(ApiKey<?, ?> api, Call call) {

@@ -37,7 +37,7 @@ import java.util.function.Consumer;
 /**
  * What a release's cluster holds, and the client calls that put it there.
  *
- * <p>It is written with the clock at {@link #WRITTEN}, far in the future. A partition's time never goes back, so whenever the
+ * <p>It is written with the clock at {@link #WRITTEN}, far in the future. Group time never goes back, so whenever the
  * directories are opened it resumes from there: timers, retries and transactions are as old as they were at the shutdown.
  */
 final class ClusterContent {

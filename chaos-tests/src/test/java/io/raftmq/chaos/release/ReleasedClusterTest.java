@@ -34,6 +34,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,7 @@ final class ReleasedClusterTest {
                 for (int node : ReleaseNodes.IDS) {
                     lead(client.admin(), MESSAGES, node);
                     findMessages(client);
+                    assertThat(timer(client)).isEqualTo(ClusterContent.FAR_TIMER);
                     lead(client.admin(), WORK, node);
                     findGroup(client);
                     lead(client.admin(), TRIMMED, node);
@@ -95,6 +97,7 @@ final class ReleasedClusterTest {
                 }
                 nodes.run("cluster", "alter", "--feature-level", "" + FeatureLevel.SUPPORTED);
                 findDefaults(nodes, release);
+                awaitThePresent(client);
             }
             assertThat(nodes.faults()).isEmpty();
         }
@@ -119,6 +122,7 @@ final class ReleasedClusterTest {
                 findDefaults(nodes, release);
                 findMessages(client);
                 findGroup(client);
+                awaitThePresent(client);
                 findTrimmed(client);
                 carryOnSending(client);
                 carryOnConsuming(client);
@@ -144,6 +148,7 @@ final class ReleasedClusterTest {
                 findDefaults(nodes, release);
                 findMessages(client);
                 findGroup(client);
+                assertThat(timer(client)).isEqualTo(ClusterContent.FAR_TIMER);
                 findTrimmed(client);
                 findTiered(client);
                 Level4Content.consumeTail(client);
@@ -228,15 +233,27 @@ final class ReleasedClusterTest {
         assertThat(admin.find(MessageQuery.byKey(MESSAGES.topic(), "order-1")))
                 .extracting(MessageView::offset)
                 .containsExactly(1L);
-        assertThat(admin.timers(MESSAGES, null, 10))
-                .extracting(PendingTimer::deliverAt)
-                .containsExactly(ClusterContent.FAR_TIMER);
+
         assertThat(admin.openTransactions(MESSAGES.topic(), ClusterContent.PRODUCER_GROUP, 10))
                 .hasSize(1);
         try (PullConsumer consumer = client.pullConsumer(
                 PullConsumerOptions.builder().group(ClusterContent.PULL_GROUP).build())) {
             assertThat(consumer.committed(MESSAGES)).hasValue(ClusterContent.PULL_OFFSET);
         }
+    }
+
+    private static Instant timer(RaftMqClient client) {
+        List<PendingTimer> timers = client.admin().timers(MESSAGES, null, 10);
+        assertThat(timers).hasSize(1);
+        return timers.get(0).deliverAt();
+    }
+
+    /** From feature level 5 the partition leaves the fixture's date, and its timer keeps the delay of 299.5 days. */
+    private static void awaitThePresent(RaftMqClient client) throws Exception {
+        Deadline.await(
+                ReleaseNodes.PATIENCE,
+                () -> Duration.between(Instant.now(), timer(client)).toDays() == 299,
+                () -> "the timer, due at " + timer(client));
     }
 
     private static void findGroup(RaftMqClient client) {

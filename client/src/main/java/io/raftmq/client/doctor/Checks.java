@@ -51,6 +51,7 @@ public final class Checks {
         SpaceChecks.checkDeletions(checks.reports, nowMs, checks.findings);
         RefusalChecks.run(checks.reports, checks.findings);
         GroupChecks.run(checks.reports, nowMs, checks.findings);
+        TimeChecks.run(checks.reports, checks.findings);
         LimitChecks.run(checks.reports, checks.findings);
         checks.checkVersions();
         DefaultsChecks.run(checks.reports, checks.findings);

@@ -62,6 +62,16 @@ final class Batch {
         return sends;
     }
 
+    /** For the produce request; empty if no message has a delay. */
+    List<Long> delaysMs() {
+        for (PendingSend send : sends) {
+            if (send.delayMs() > 0) {
+                return sends.stream().map(PendingSend::delayMs).toList();
+            }
+        }
+        return List.of();
+    }
+
     long reservedBytes() {
         return reservedBytes;
     }

@@ -39,6 +39,8 @@ public final class BatchingProducer implements Producer {
     private static final Logger LOG = LoggerFactory.getLogger(BatchingProducer.class);
     private static final Duration MAX_AHEAD = Duration.ofDays(366);
 
+    private static final long PROMPT_MS = 1_000;
+
     private final ProducerOptions options;
     /** On which half messages wait; null: messages are visible at once. */
     private final @Nullable TransactionTerms terms;
@@ -280,6 +282,17 @@ public final class BatchingProducer implements Producer {
                 : deliverAt.plusNanos(999_999).toEpochMilli();
     }
 
+    /** A message that is sent promptly keeps its whole delay, so that equal delays end in the order of their sends. */
+    private static long delayMs(Message message) {
+        Duration delay = message.delay();
+        if (delay == null || delay.isNegative()) {
+            return 0;
+        }
+        long wholeMs = delay.plusNanos(999_999).toMillis();
+        long leftMs = millis(message.deliverAt()) - System.currentTimeMillis();
+        return wholeMs - leftMs < PROMPT_MS ? wholeMs : Math.max(1, leftMs);
+    }
+
     private MessageRecord encode(Message message) {
         Duration timeToLive = message.timeToLive();
         return new MessageRecord(
@@ -298,7 +311,8 @@ public final class BatchingProducer implements Producer {
                 message.priority(),
                 null,
                 0,
-                timeToLive == null ? MessageRecord.UNSET : timeToLive.toMillis());
+                timeToLive == null ? MessageRecord.UNSET : timeToLive.toMillis(),
+                delayMs(message));
     }
 
     TopicSenders routed(String topic) {

@@ -76,6 +76,7 @@ final class OpenBatch {
         }
         builder.append(message);
         send.messageGroup(message.messageGroup());
+        send.delayMs(message.delayMs());
         sends.add(send);
         reservedBytes += size;
         movable &= !bound;

@@ -1,6 +1,5 @@
 package io.raftmq.client.producer;
 
-import io.netty.buffer.ByteBuf;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.net.Completion;
 import io.raftmq.client.net.Connections;
@@ -101,15 +100,17 @@ final class PartitionLink {
         }
     }
 
-    CompletableFuture<Reply<ProduceResponse>> send(Target target, ByteBuf batch, Duration timeout) {
+    CompletableFuture<Reply<ProduceResponse>> send(Target target, Batch batch, Duration timeout) {
         ProduceRequest.Builder request = ProduceRequest.newBuilder()
                 .setTopicUid(target.topicUid())
                 .setPartition(partition)
+                .addAllDelaysMs(batch.delaysMs())
                 .setReportUndecided(true);
         if (terms != null) {
             request.setTransaction(terms);
         }
-        return connections.send(target.nodeId(), target.leader(), ApiKey.PRODUCE, request.build(), batch, timeout);
+        return connections.send(
+                target.nodeId(), target.leader(), ApiKey.PRODUCE, request.build(), batch.share(), timeout);
     }
 
     /** What a leader's failure means for the send. */

@@ -229,7 +229,7 @@ final class PartitionSender {
         window.sent(size);
         CompletableFuture<Reply<ProduceResponse>> sent;
         try {
-            sent = link.send(to, batch.share(), batch.timeout(requestTimeout));
+            sent = link.send(to, batch, batch.timeout(requestTimeout));
         } catch (OutOfMemoryError e) {
             sent = CompletableFuture.failedFuture(RequestException.connection("out of memory while sending", true, e));
         }

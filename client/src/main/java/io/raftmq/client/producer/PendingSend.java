@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingSend extends CompletableFuture<SendReceipt> {
     private final boolean awaited;
     private @Nullable String messageGroup;
+    private long delayMs;
 
     /**
      * @param awaited a thread waits for it and nothing is chained to it, so that it may be completed on an event loop,
@@ -29,5 +30,14 @@ final class PendingSend extends CompletableFuture<SendReceipt> {
 
     void messageGroup(@Nullable String group) {
         messageGroup = group;
+    }
+
+    /** 0 unless the message has a delay. Guarded by the partition's sender. */
+    long delayMs() {
+        return delayMs;
+    }
+
+    void delayMs(long value) {
+        delayMs = value;
     }
 }

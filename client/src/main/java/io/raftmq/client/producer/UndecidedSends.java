@@ -182,7 +182,7 @@ final class UndecidedSends {
         batch.onTheWay(true);
         CompletableFuture<Reply<ProduceResponse>> sent;
         try {
-            sent = link.send(target, batch.share(), batch.timeout(requestTimeout));
+            sent = link.send(target, batch, batch.timeout(requestTimeout));
         } catch (OutOfMemoryError e) {
             sent = CompletableFuture.failedFuture(RequestException.connection("out of memory while sending", true, e));
         }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param delayLevel RocketMQ's levels 1 to 18; 0 = none
  * @param reconsumeTimes how often it was consumed in vain before it was sent (by a gateway)
  * @param ttlMs to be forgotten after; UNSET = never
+ * @param delayMs the delay that {@code deliverAtMs} was computed from, or 0; it travels in the produce request, and not in the batch
  */
 @SuppressWarnings("ArrayRecordComponent") // a copy or a wrapper for each message would cost too much
 public record MessageRecord(
@@ -33,7 +34,8 @@ public record MessageRecord(
         int priority,
         @Nullable String transactionId,
         int reconsumeTimes,
-        long ttlMs) {
+        long ttlMs,
+        long delayMs) {
 
     /** The attribute of a message that waits for its transaction's end. */
     public static final int HALF = 1;
@@ -43,6 +45,43 @@ public record MessageRecord(
 
     /** An absent time. */
     public static final long UNSET = Long.MIN_VALUE;
+
+    public MessageRecord(
+            int attributes,
+            long bornMs,
+            byte[] body,
+            @Nullable String tag,
+            List<String> keys,
+            @Nullable String messageGroup,
+            @Nullable String uniqueId,
+            Map<String, String> properties,
+            int flag,
+            @Nullable String bornHost,
+            long deliverAtMs,
+            int delayLevel,
+            int priority,
+            @Nullable String transactionId,
+            int reconsumeTimes,
+            long ttlMs) {
+        this(
+                attributes,
+                bornMs,
+                body,
+                tag,
+                keys,
+                messageGroup,
+                uniqueId,
+                properties,
+                flag,
+                bornHost,
+                deliverAtMs,
+                delayLevel,
+                priority,
+                transactionId,
+                reconsumeTimes,
+                ttlMs,
+                0);
+    }
 
     /** A message that is a body and nothing else. */
     public static MessageRecord ofBody(long bornMs, byte[] body) {

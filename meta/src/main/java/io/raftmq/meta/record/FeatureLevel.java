@@ -136,6 +136,9 @@ public final class FeatureLevel {
     /** From here on a group can choose a release's defaults, and the default dead letter retention follows {@code topic.retention.time}. */
     public static final int GROUP_DEFAULTS = 5;
 
+    /** From here on partitions follow a corrected clock at once, store delays as durations, and replicate the grace period after a jump in time. */
+    public static final int TIMELINE = 5;
+
     /** The highest level this binary can replay. */
     public static final int SUPPORTED = 5;
 

@@ -20,6 +20,7 @@ import io.raftmq.store.EventLoops;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of a node that a gateway may use. */
@@ -31,9 +32,15 @@ public record GatewayServices(
         WireServer server,
         PeerLinks links,
         EventLoops loops,
+        LongSupplier clock,
         HiddenRefusals refusals) {
     public ReleaseDefaults defaults() {
         return settings.defaults(api.image());
+    }
+
+    /** The time by most nodes' clocks. This node's own may be wrong. */
+    public long clockMs() {
+        return clock.getAsLong();
     }
 
     /** A caller with all permissions, for requests that a gateway makes on its own behalf. */

@@ -24,9 +24,11 @@ import java.util.function.BooleanSupplier;
 public final class MessageSender {
     private static final long MAX_DELAY_MS = Duration.ofDays(366).toMillis();
 
+    private final GatewayServices node;
     private final List<SendQueues> shards = new ArrayList<>();
 
     public MessageSender(GatewayServices node) {
+        this.node = node;
         SendTurns turns = new SendTurns();
         for (EventLoop loop : node.loops().all()) {
             shards.add(new SendQueues(node, loop, turns));
@@ -74,7 +76,7 @@ public final class MessageSender {
     }
 
     /** Refuses now what would later fail the other sends in the batch. Returns the encoded size. */
-    private static int check(Send send) {
+    private int check(Send send) {
         Topic topic = send.topic();
         if (send.partition() < 0 || send.partition() >= topic.partitions()) {
             throw new CallFailedException(
@@ -106,8 +108,7 @@ public final class MessageSender {
                         "the message has " + size + " bytes with its properties, and topic " + topic.name() + " allows "
                                 + topic.config().maxMessageBytes() + "; raise the limit with raftmq topic alter");
             }
-            if (message.deliverAtMs() != MessageRecord.UNSET
-                    && message.deliverAtMs() > System.currentTimeMillis() + MAX_DELAY_MS) {
+            if (message.deliverAtMs() != MessageRecord.UNSET && message.deliverAtMs() > node.clockMs() + MAX_DELAY_MS) {
                 throw new CallFailedException(
                         ErrorCode.DELIVERY_TIME_TOO_FAR, "the message is due more than a year from now");
             }

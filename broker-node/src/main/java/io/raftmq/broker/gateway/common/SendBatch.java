@@ -7,6 +7,7 @@ import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.InflatedBodies;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchKind;
+import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;
 import io.raftmq.client.wire.proto.GatewayRetryKey;
 import io.raftmq.client.wire.proto.GatewayRetryResult;
@@ -179,5 +180,17 @@ final class SendBatch {
                 pending.result().completeExceptionally(why);
             }
         }
+    }
+
+    /** For the produce request; empty if no message has a delay. */
+    List<Long> delaysMs() {
+        if (BatchKind.of(first().messages().get(0)) != BatchKind.TIMED) {
+            return List.of();
+        }
+        List<Long> delaysMs = sends.stream()
+                .flatMap(pending -> pending.send().messages().stream())
+                .map(MessageRecord::delayMs)
+                .toList();
+        return delaysMs.stream().anyMatch(delay -> delay > 0) ? delaysMs : List.of();
     }
 }

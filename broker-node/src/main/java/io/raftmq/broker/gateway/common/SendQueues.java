@@ -148,6 +148,7 @@ final class SendQueues {
         ProduceRequest.Builder header = ProduceRequest.newBuilder()
                 .setTopicUid(partition.topicUid())
                 .setPartition(partition.partition())
+                .addAllDelaysMs(batch.delaysMs())
                 .setInflated(InflatedBodies.isWidened(first.topic()));
         if (first.transaction() != null) {
             header.setTransaction(first.transaction());

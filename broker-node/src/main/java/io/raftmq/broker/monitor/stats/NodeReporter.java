@@ -2,6 +2,7 @@ package io.raftmq.broker.monitor.stats;
 
 import io.raftmq.broker.config.ReleaseDefaults;
 import io.raftmq.broker.metrics.Elections;
+import io.raftmq.broker.replica.host.ClockWatch;
 import io.raftmq.client.objectstore.FileSystemSize;
 import io.raftmq.client.wire.Build;
 import io.raftmq.client.wire.RefusalRows;
@@ -28,6 +29,7 @@ import java.util.function.IntSupplier;
 
 /** Builds this node's report. Blocks; used by one thread. */
 final class NodeReporter {
+    private static final int MAX_SUSPENDED_TOPICS = 20;
     /** The report must fit into a frame. */
     private static final int MAX_PARTITION_BYTES = 6 << 20;
 
@@ -80,6 +82,10 @@ final class NodeReporter {
                 .setHeapUsedBytes(jvm.totalMemory() - jvm.freeMemory())
                 .setHeapMaxBytes(jvm.maxMemory())
                 .setClockOffsetMs(node.store().clockOffsetMillis())
+                .setPartitionClockErrorMs(ClockWatch.errorMs(node.partitions()))
+                .addAllSuspendedExpiry(ClockWatch.suspended(node.partitions(), image).stream()
+                        .limit(MAX_SUSPENDED_TOPICS)
+                        .toList())
                 .setReplicas(node.partitions().all().size())
                 .setHost(host.read(System.nanoTime())
                         .setScrubIntervalMs(

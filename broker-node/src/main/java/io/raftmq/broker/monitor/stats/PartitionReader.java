@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.query.GroupBacklog;
 import io.raftmq.broker.partition.query.GroupLedgers;
+import io.raftmq.broker.replica.runtime.ClockTimes;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.PartitionStatus;
@@ -183,15 +184,17 @@ final class PartitionReader {
             if (groups.hasNext()) {
                 submit(this::readGroups);
             } else {
+                LedPartition shown =
+                        ClockTimes.convert(state.build(), leader.machine().timeline());
                 PartitionSample traffic = new PartitionSample(
                         partition.id(),
                         state.getEndOffset(),
-                        state.getOldestStoreTimeMs(),
+                        shown.getOldestStoreTimeMs(),
                         state.getPendingTimers(),
                         Map.copyOf(positions));
                 last = new Reading(
                         appliedIndex,
-                        state.build(),
+                        shown,
                         traffic,
                         changesUnlogged,
                         storeTimes,

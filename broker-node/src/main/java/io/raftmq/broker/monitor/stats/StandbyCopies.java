@@ -55,7 +55,7 @@ final class StandbyCopies {
                 .allMatch(id -> inOtherSite(id).isPresent())) {
             row(group, self.id())
                     .setComplete(group.isComplete())
-                    .setLastEntryMs(partition.status().groupTimeMs());
+                    .setLastEntryMs(partition.status().lastEntryMs());
         }
     }
 

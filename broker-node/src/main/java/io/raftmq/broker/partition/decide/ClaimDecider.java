@@ -207,7 +207,9 @@ final class ClaimDecider {
 
     private @Nullable KeyClaim find(String group, KeyHash key, long time) {
         KeyClaim claim = pipeline.view().claims.table().find(key);
-        return claim != null ? claim : pipeline.view().generations.success(tableOf(group), key, time);
+        return claim != null
+                ? claim
+                : pipeline.view().generations.success(tableOf(group), key, pipeline.timeline(), time);
     }
 
     private ProposedEntry put(KeyHash key, @Nullable KeyClaim found, KeyClaim claim, long time) {

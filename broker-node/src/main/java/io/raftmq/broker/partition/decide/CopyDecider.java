@@ -62,7 +62,8 @@ final class CopyDecider {
         if (source == null) {
             return pipeline.afterAll(Copied.NOTHING); // it has not been here, so the copy was not either
         }
-        if (request.getAtMs() == 0 || request.getAtMs() >= time) {
+        long atMs = pipeline.timeline().toGroup(request.getAtMs());
+        if (atMs == 0 || atMs >= time) {
             if (dryRun) {
                 return pipeline.afterAll(Copied.NOTHING);
             }
@@ -76,7 +77,7 @@ final class CopyDecider {
             }
             return put(target, version, new Found(time, GroupPicture.of(source, MAX_RUNS)), time);
         }
-        Found found = checkpoints.at(source.number(), request.getAtMs());
+        Found found = checkpoints.at(source.number(), atMs);
         if (found == null) {
             return unknown(source, request.getAtMs());
         }

@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.format.DeadLetterRecord.Letter;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Resend;
 import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
+import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.deadletter.DeadReason;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
@@ -14,6 +15,7 @@ import io.raftmq.broker.partition.model.group.Kept;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.ledger.Disposition;
+import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.query.MessageStories;
 import io.raftmq.broker.partition.result.RetryCounts;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -218,8 +221,7 @@ public final class DeadLetterDecider {
     void expire(ConsumerGroup group, GroupSettings settings, long time) {
         long keepMs = settings.deadLetterRetentionMs();
         if (keepMs != GroupSettings.FOR_EVER && group.deadLetters().held() > 0) {
-            List<Letter> old =
-                    letters(group, MOST_AT_ONCE, pipeline.view().head.pauses().cutoff(time, keepMs));
+            List<Letter> old = expired(group, keepMs, pipeline.timeline(), time);
             if (!old.isEmpty()) {
                 counts.expired += old.size();
                 leave(group, old, pipeline.append(new Drop(group.number(), old), time));
@@ -227,12 +229,18 @@ public final class DeadLetterDecider {
         }
     }
 
+    /** The oldest of the letters that have expired at that time, as many as one record drops. */
+    List<Letter> expired(ConsumerGroup group, long keepMs, Timeline timeline, long time) {
+        Pauses pauses = pipeline.view().head.pauses();
+        return letters(group, MOST_AT_ONCE, deadMs -> deadMs <= pauses.cutoff(timeline, deadMs, time, keepMs));
+    }
+
     /** Drops letters of a group that is to be deleted; false if it must be called again once that is applied. */
     boolean clear(ConsumerGroup group, long time) {
         if (leaving.getOrDefault(group.number(), Set.of()).size() >= MAX_CLEARED) {
             return false;
         }
-        List<Letter> all = letters(group, MAX_CLEARED, Long.MAX_VALUE);
+        List<Letter> all = letters(group, MAX_CLEARED, any -> true);
         if (all.size() < Math.min(MAX_CLEARED, group.deadLetters().held())) {
             return false;
         }
@@ -243,13 +251,13 @@ public final class DeadLetterDecider {
         return group.deadLetters().held() == 0;
     }
 
-    private List<Letter> letters(ConsumerGroup group, int most, long deadUntilMs) {
+    private List<Letter> letters(ConsumerGroup group, int most, LongPredicate byDeathTime) {
         List<Letter> found = new ArrayList<>();
         DeadLetterIndex index = places.lettersOf(group);
         if (index != null) {
 
             index.scan(0, letter -> {
-                if (letter.deadMs() > deadUntilMs) {
+                if (!byDeathTime.test(letter.deadMs())) {
                     return false; // they come in the order of their death
                 }
                 if (!isLeaving(group, letter.number())) {

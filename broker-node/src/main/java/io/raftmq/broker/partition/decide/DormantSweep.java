@@ -28,7 +28,7 @@ final class DormantSweep {
     List<String> next(boolean forgetIdle, long time) {
         List<DormantGroup> page = new ArrayList<>();
         pipeline.view().groups.dormant().scan(from, group -> page.add(group) && page.size() <= PAGE);
-        long cutoffMs = forgetIdle ? pipeline.view().head.pauses().cutoff(time, MemberDecider.IDLE_MS) : Long.MIN_VALUE;
+        long cutoffMs = forgetIdle ? pipeline.expiryCutoff(time, MemberDecider.IDLE_MS) : Long.MIN_VALUE;
         List<String> visited = new ArrayList<>();
         int loaded = 0;
         from = "";

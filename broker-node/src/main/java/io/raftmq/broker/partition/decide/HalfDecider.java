@@ -179,7 +179,7 @@ final class HalfDecider {
         if (pipeline.view().head.pauses().isPaused()) {
             return new Decision.Done<>(0);
         }
-        List<OpenTransaction> expired = transactions().expired(time, MAX_ENDS);
+        List<OpenTransaction> expired = transactions().expired(pipeline.timeline(), time, MAX_ENDS);
         if (expired.isEmpty()) {
             return new Decision.Done<>(0);
         }

@@ -46,14 +46,14 @@ final class IdleGroupDecider {
         return true;
     }
 
-    private static boolean isIdle(ConsumerGroup group, PartitionState state, long time) {
+    private boolean isIdle(ConsumerGroup group, PartitionState state, long time) {
         CommittedOffset committed = group.committed();
         // Only the metadata makes owners, so it knows the group even if its version did not get here.
         boolean owned = committed != null && committed.epoch() > 0;
         return group.subscriptionVersion() == 0
                 && !owned
                 && group.cursor() == ConsumerGroup.NOT_STARTED
-                && group.committedMs() < state.head.pauses().cutoff(time, MemberDecider.IDLE_MS)
+                && group.committedMs() < pipeline.expiryCutoff(time, MemberDecider.IDLE_MS)
                 && state.members.of(group.number()).isEmpty();
     }
 }

@@ -41,7 +41,7 @@ public final class KeyExpiryDecider {
         nextTable = Generations.DEDUPE;
         tables.forEach((id, table) -> {
             long maxAgeMs = id == Generations.DEDUPE ? dedupeWindowMs : Checks.MAX_CLAIM_KEPT_MS;
-            if (table.older().isExpired(time, maxAgeMs)) {
+            if (table.older().isExpired(pipeline.timeline(), time, maxAgeMs)) {
                 pipeline.append(new GenerationRecord.RotateKeys(id, maxAgeMs), time);
             }
             if (more) {

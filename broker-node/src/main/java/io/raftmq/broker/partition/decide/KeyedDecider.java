@@ -152,7 +152,14 @@ final class KeyedDecider {
         for (int slot = 0; slot < header.count(); slot++) {
             keys.add(KeyedMessages.keyOf(traits.get(slot)));
         }
-        return Sieve.sift(keys, this::find, terms.lost(), time, terms.dedupeWindowMs(), view.head.endOffset());
+        return Sieve.sift(
+                keys,
+                this::find,
+                terms.lost(),
+                pipeline.timeline(),
+                time,
+                terms.dedupeWindowMs(),
+                view.head.endOffset());
     }
 
     private static List<Slot> slots(List<Sifted> sifted) {

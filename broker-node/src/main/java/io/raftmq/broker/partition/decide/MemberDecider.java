@@ -130,10 +130,9 @@ public final class MemberDecider {
         }
         long time = pipeline.time(nowMs);
         fetchedMs.values().removeIf(fetched -> fetched < time - IDLE_MS);
-        List<Member> idle =
-                applied.members.idle(applied.head.pauses().cutoff(time, IDLE_MS), FORGOTTEN_AT_ONCE).stream()
-                        .filter(member -> isIdle(pipeline.view().members.find(member.group(), member.name()), time))
-                        .toList();
+        List<Member> idle = applied.members.idle(pipeline.expiryCutoff(time, IDLE_MS), FORGOTTEN_AT_ONCE).stream()
+                .filter(member -> isIdle(pipeline.view().members.find(member.group(), member.name()), time))
+                .toList();
         Map<Integer, List<String>> byGroup = idle.stream()
                 .collect(Collectors.groupingBy(
                         Member::group, TreeMap::new, Collectors.mapping(Member::name, Collectors.toList())));

@@ -206,7 +206,8 @@ final class OffsetDecider {
         long end = applied.head.endOffset();
         long offset = switch (request.getToCase()) {
             case LATEST -> end;
-            case TIME_MS -> queue.firstWhere(batch -> batch.storeTimeMs() >= request.getTimeMs());
+            case TIME_MS ->
+                queue.firstWhere(batch -> pipeline.timeline().toClock(batch.storeTimeMs()) >= request.getTimeMs());
             case OFFSET -> request.getOffset();
             case EARLIEST, TO_NOT_SET -> start;
         };

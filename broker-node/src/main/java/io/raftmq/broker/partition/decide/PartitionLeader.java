@@ -106,6 +106,7 @@ public final class PartitionLeader {
     private final HalfDecider halves;
     private final AppliedTransactions transactions;
     private final TimerDecider timers;
+    private final TimeDecider times;
     private final CarryDecider carry;
     private final TierDecider tier;
     private final RedeliverDecider redeliver;
@@ -157,7 +158,9 @@ public final class PartitionLeader {
         offset = new OffsetDecider(pipeline, applied, queue, opener, members, takeover, deadLetters, reads);
         trim = new TrimDecider(pipeline, applied, queue, opener, new TrimKeeper(pipeline, places, counts));
         exactTrim = new ExactTrimDecider(pipeline, queue, trim);
-        timers = new TimerDecider(pipeline);
+        Retiming retiming = new Retiming(pipeline);
+        timers = new TimerDecider(pipeline, retiming);
+        times = new TimeDecider(pipeline, queue, retiming);
         carry = new CarryDecider(pipeline, applied);
         tier = new TierDecider(pipeline, applied, queue);
         claim = new ClaimDecider(
@@ -241,7 +244,8 @@ public final class PartitionLeader {
         if (pipeline.view().head.isSealed() && !sealLifted) {
             return SealDecider.refusal();
         }
-        return produce.decide(batch, new SendTerms(terms, dedupeWindowMs, owner, lost, retries), nowMs);
+        List<Long> delaysMs = pipeline.recordsTimeline() ? batch.delaysMs() : List.of();
+        return produce.decide(batch, new SendTerms(terms, dedupeWindowMs, owner, lost, retries, delaysMs), nowMs);
     }
 
     /** As the other, with the window of topics that set none. */
@@ -561,6 +565,14 @@ public final class PartitionLeader {
         return tier.archivesQueue()
                 ? tier.planLocalCarry(pressed, nowMs)
                 : carry.plan(neededIndex, logBytes, pressed, nowMs);
+    }
+
+    public TimeDecider time() {
+        return times;
+    }
+
+    public ExpiryForecast expiryForecast() {
+        return new ExpiryForecast(pipeline, trim, deadLetters, failures);
     }
 
     public TierDecider tier() {

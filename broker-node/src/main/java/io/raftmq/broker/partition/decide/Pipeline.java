@@ -7,11 +7,13 @@ import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.SkipLeases;
 import io.raftmq.broker.partition.format.PartitionRecord.StoreBatch;
+import io.raftmq.broker.partition.format.TimeRecord;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.group.LeaseId;
 import io.raftmq.broker.partition.model.held.BodyId;
 import io.raftmq.broker.partition.model.ledger.Tally;
+import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.broker.partition.state.Changes;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.PartitionState.At;
@@ -70,6 +72,8 @@ public final class Pipeline {
     private long unappliedBytes;
     private int withoutEffect;
     private long leasesLost;
+    /** Outlasts a failed proposal, and is recorded before the next entry. */
+    private volatile Timeline timeline;
 
     /** @param leasesBefore leases given in this term by an earlier pipeline, whose entries have all settled; mostly 0 */
     public Pipeline(
@@ -85,6 +89,7 @@ public final class Pipeline {
         this.featureLevel = featureLevel;
         this.applied = applied;
         this.settled = settled;
+        timeline = applied.head.timeline();
         view = PartitionState.ahead(applied, limits);
         nextOrdinal = applied.head.chainNextIn(term);
     }
@@ -154,6 +159,44 @@ public final class Pipeline {
         return open != null ? open.builder().groupTimeMs() : Math.max(nowMs, view.head.groupTimeMs());
     }
 
+    Timeline timeline() {
+        return timeline;
+    }
+
+    boolean recordsTimeline() {
+        return level() >= FeatureLevel.TIMELINE;
+    }
+
+    /** Whether the next entry would record the timeline. */
+    boolean isTimelinePending() {
+        return !timeline.equals(view.head.timeline()) && recordsTimeline();
+    }
+
+    /** Holds for all later decisions. Not to be called during one. */
+    void timeline(Timeline next, long nowMs) {
+        timeline = next;
+        if (isTimelinePending()) {
+            if (open != null) {
+                close(open);
+            }
+            if (refused() == null) {
+                recordTimeline(time(nowMs));
+            }
+        }
+    }
+
+    /** In an entry of its own, since a batch may fill one. */
+    private void recordTimeline(long timeMs) {
+        ProposedEntry entry = openEntry(0, timeMs);
+        addAll(List.of(new TimeRecord.SetTimeline(timeline)), entry);
+        close(entry);
+    }
+
+    /** The latest time of data that may expire now at this age. */
+    long expiryCutoff(long nowMs, long ageMs) {
+        return view.head.pauses().cutoff(timeline, 0, nowMs, ageMs);
+    }
+
     /** As {@link #time}, but never before {@code nowMs}: for what must not take effect earlier than that. */
     long timeFrom(long nowMs) {
         if (open != null && open.builder().groupTimeMs() < nowMs) {
@@ -205,8 +248,11 @@ public final class Pipeline {
         return level() >= FeatureLevel.LEDGERS;
     }
 
-    /** This node's metadata may be behind that of the leader that started the ledgers. */
+    /** This node's metadata may be behind that of the leader that started the ledgers or the timeline. */
     private int level() {
+        if (!view.head.timeline().equals(Timeline.NONE)) {
+            return Math.max(featureLevel.getAsInt(), FeatureLevel.TIMELINE);
+        }
         return Math.max(featureLevel.getAsInt(), view.head.keepsLedgers() ? FeatureLevel.LEDGERS : 0);
     }
 
@@ -412,6 +458,13 @@ public final class Pipeline {
         if (open != null && !open.builder().hasRoom(bytes, limits.entryTargetBytes())) {
             close(open);
         }
+        if (open == null && isTimelinePending()) {
+            recordTimeline(timeMs);
+        }
+        return openEntry(bytes, timeMs);
+    }
+
+    private ProposedEntry openEntry(int bytes, long timeMs) {
         ProposedEntry entry = open;
         if (entry == null) {
             entry = new ProposedEntry(this, nextOrdinal, new EntryBuilder(nextOrdinal, timeMs, bytes, this::level));

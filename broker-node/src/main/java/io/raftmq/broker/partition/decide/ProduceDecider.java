@@ -2,7 +2,9 @@ package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.ForgetProducers;
+import io.raftmq.broker.partition.format.TimeRecord;
 import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.model.ProducerState;
 import io.raftmq.broker.partition.model.ProducerState.Stored;
 import io.raftmq.broker.partition.model.timer.DeliveryTime;
@@ -57,7 +59,7 @@ final class ProduceDecider {
         keyed = new KeyedDecider(pipeline, expiry, room);
     }
 
-    Decision<Produced> decide(CheckedBatch batch, SendTerms terms, long nowMs) {
+    Decision<Produced> decide(CheckedBatch batch, SendTerms asked, long nowMs) {
         Decision.Refused<Produced> refused = pipeline.refused();
         if (refused != null) {
             return refused;
@@ -67,10 +69,17 @@ final class ProduceDecider {
             return unfit;
         }
         long time = pipeline.time(nowMs);
-        Decision.Refused<Produced> notHeld = heldRefusal(batch, terms, time);
+        Decision.Refused<Produced> notHeld = heldRefusal(batch, asked, time);
         if (notHeld != null) {
             return notHeld;
         }
+        SendTerms terms = asked.delaysMs().isEmpty()
+                ? asked
+                : asked.withDelays(DeliveryTime.fromEntry(
+                        batch.traits(),
+                        asked.delaysMs(),
+                        pipeline.timeline().toClock(nowMs),
+                        Math.max(0, nowMs - time)));
         BatchHeader header = batch.header();
         if (header.producerId() == BatchHeader.NO_PRODUCER) {
             return store(batch, terms, time);
@@ -96,8 +105,15 @@ final class ProduceDecider {
             return refused;
         }
         long time = pipeline.time(nowMs);
-        List<Long> idle =
-                pipeline.view().producers.idleSince(time - pipeline.limits().producerIdleMs(), MAX_FORGOTTEN);
+        List<Long> idle = pipeline.view()
+                .producers
+                .idleSince(
+                        Pauses.NONE.cutoff(
+                                pipeline.timeline(),
+                                time,
+                                time,
+                                pipeline.limits().producerIdleMs()),
+                        MAX_FORGOTTEN);
         if (idle.isEmpty()) {
             return new Decision.Done<>(0);
         }
@@ -192,11 +208,18 @@ final class ProduceDecider {
         if (!kind.isHeld()) {
             return null;
         }
-        int mostBytes = CheckedBatch.MAX_BYTES - Pipeline.RECORD_BYTES;
-        if (!send.owner().isEmpty() && batch.bytes().remaining() > mostBytes) {
+        int mostBytes = CheckedBatch.MAX_BYTES
+                - Pipeline.RECORD_BYTES
+                - send.delaysMs().size() * TimeRecord.Delays.MAX_SLOT_BYTES;
+        if (!(send.owner().isEmpty() && send.delaysMs().isEmpty())
+                && batch.bytes().remaining() > mostBytes) {
             return refuse(ErrorCode.MESSAGE_TOO_LARGE, "a batch of timed messages has at most " + mostBytes + " bytes");
         }
-        int tooFar = DeliveryTime.tooFar(batch.traits(), batch.header().count(), time);
+        int tooFar = DeliveryTime.tooFar(
+                batch.traits(),
+                send.delaysMs(),
+                batch.header().count(),
+                pipeline.timeline().toClock(time));
         if (tooFar >= 0) {
             return refuse(
                     ErrorCode.DELIVERY_TIME_TOO_FAR,

@@ -168,7 +168,8 @@ final class ReceiveDecider {
                 : (int) failures.settingsOf(group).consumeTimeoutMs();
         int laneMs = request.getLaneInvisibleMs() > 0 ? request.getLaneInvisibleMs() : invisibleMs;
         LeaseBudget budget = new LeaseBudget(request.getWatch() ? 1 : request.getMaxMessages(), maxBytes, readable);
-        Delivery delivery = new Delivery(time, Math.max(1, request.getLaneRun()), request.getOrderly());
+        Delivery delivery =
+                new Delivery(pipeline.timeline(), time, Math.max(1, request.getLaneRun()), request.getOrderly());
         ProposedEntry before = pipeline.latest();
         DueFilter filter = sifting == null
                 ? null
@@ -337,7 +338,7 @@ final class ReceiveDecider {
         long offset = switch (request.getStart()) {
             case START_EARLIEST -> applied.head.logStart();
             case START_TIME -> {
-                long time = request.getStartTimeMs();
+                long time = pipeline.timeline().toGroup(request.getStartTimeMs());
                 yield queue.firstWhere(batch -> batch.storeTimeMs() >= time);
             }
             case START_LATEST, UNRECOGNIZED -> applied.head.endOffset();

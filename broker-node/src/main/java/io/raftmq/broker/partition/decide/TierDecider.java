@@ -63,9 +63,9 @@ public final class TierDecider {
     public Decision<Boolean> decideKeepLocal(long maxAgeMs, long maxBytes, long nowMs) {
         if (!archive.isEmpty() && archive.localFrom() <= archive.archivedTo()) {
             long stored = applied.head.storedBytes();
-            QueueEntry kept =
-                    queue.floor(queue.firstWhere(batch -> (maxAgeMs < 0 || batch.storeTimeMs() > nowMs - maxAgeMs)
-                            && (maxBytes < 0 || stored - batch.bytesBefore() <= maxBytes)));
+            QueueEntry kept = queue.floor(queue.firstWhere(batch -> (maxAgeMs < 0
+                            || batch.storeTimeMs() > pipeline.timeline().timeFor(batch.storeTimeMs(), nowMs) - maxAgeMs)
+                    && (maxBytes < 0 || stored - batch.bytesBefore() <= maxBytes)));
             expiredBelow = Math.min(kept == null ? Long.MAX_VALUE : kept.queuedIndex(), archive.archivedTo() + 1);
         }
         return decideCatchUp(nowMs);

@@ -19,25 +19,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class TimerDecider {
     private final Pipeline pipeline;
+    private final Retiming retiming;
     private int chunksInFlight;
 
-    TimerDecider(Pipeline pipeline) {
+    TimerDecider(Pipeline pipeline, Retiming retiming) {
+        this.retiming = retiming;
         this.pipeline = pipeline;
     }
 
     /** When there is something to fire, group time in ms; Long.MAX_VALUE if not before something fired is applied. */
     long nextMs() {
+        return retiming.isDue() ? 0 : nextDueMs();
+    }
+
+    private long nextDueMs() {
         if (chunksInFlight >= pipeline.limits().held().releaseChunksInFlight() || pipeline.refused() != null) {
             return Long.MAX_VALUE;
         }
         DueTimer first = pipeline.view().timers().first();
-        return first == null ? Long.MAX_VALUE : first.dueMs();
+        return first == null || !retiming.mayFire(first) ? Long.MAX_VALUE : first.dueMs();
     }
 
     /** Fires one chunk of what is due; null if nothing is, or not now. */
     @Nullable
     FiredTimers fire(long nowMs) {
-        if (nextMs() > nowMs) {
+        retiming.step(nowMs);
+        if (nextDueMs() > nowMs) {
             return null;
         }
         List<Range> ranges = new ArrayList<>();
@@ -45,7 +52,7 @@ final class TimerDecider {
         long earliest = Long.MAX_VALUE;
         long time = pipeline.timeFrom(nowMs);
         for (DueTimer timer = pipeline.view().timers().first();
-                timer != null && timer.dueMs() <= nowMs && left > 0;
+                timer != null && timer.dueMs() <= nowMs && left > 0 && retiming.mayFire(timer);
                 timer = pipeline.view().timers().first()) {
             int count = Math.min(left, timer.count());
             ranges.add(new Range(timer.first(), count));

@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.format.PartitionRecord.Trim;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.ledger.Disposition;
+import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.partition.result.Trimmed;
 import io.raftmq.broker.partition.state.PartitionState;
@@ -43,7 +44,7 @@ final class TrimDecider {
         }
         long time = pipeline.time(nowMs);
         long start = pipeline.view().head.logStart();
-        long target = Math.min(target(retention, time), firstWaitingRetry(retention, time));
+        long target = Math.min(target(retention, time), firstWaitingRetry(retention, pipeline.timeline(), time));
         if (target <= start) {
             return pipeline.afterAll(new Trimmed(start, Map.of(), false));
         }
@@ -59,11 +60,12 @@ final class TrimDecider {
         return new Decision.Await<>(pipeline.append(record, time), new Trimmed(possible, skipped, possible < target));
     }
 
-    /** Where the queue would begin under this retention. */
+    /** Where the queue would begin under this retention, once no grace period delays it. */
     long startUnder(Retention retention, long nowMs) {
         long bySize = Math.min(newestBatch(), bySize(retention.maxBytes()));
-        long target = Math.max(byAge(retention.maxAgeMs(), nowMs), bySize);
-        return Math.max(queue.start(), Math.min(target, firstWaitingRetry(retention, nowMs)));
+        Timeline timeline = pipeline.timeline().afterGrace();
+        long target = Math.max(byAge(retention.maxAgeMs(), timeline, nowMs), bySize);
+        return Math.max(queue.start(), Math.min(target, firstWaitingRetry(retention, timeline, nowMs)));
     }
 
     /** The parked messages that each group loses if retention moves the queue's start to an offset. */
@@ -89,27 +91,30 @@ final class TrimDecider {
     }
 
     private long target(Retention retention, long time) {
-        long byAge = byAge(retention.maxAgeMs(), time);
+        long byAge = byAge(retention.maxAgeMs(), pipeline.timeline(), time);
         long bySize =
                 Math.min(newestBatch(), Math.max(bySize(retention.maxBytes()), byPressure(retention.pressedBelow())));
         // With batches in flight the end is not the end any more when the trim is replayed: keep the newest one then.
         return Math.max(pipeline.isIdle() ? byAge : Math.min(byAge, newestBatch()), bySize);
     }
 
-    private long firstWaitingRetry(Retention retention, long time) {
+    private long firstWaitingRetry(Retention retention, Timeline timeline, long time) {
         if (retention.retriesOf().isEmpty()) {
             return Long.MAX_VALUE;
         }
         long position = new GroupStandings(pipeline.view()).positions().getOrDefault(retention.retriesOf(), 0L);
         return Math.max(
-                queue.firstWhere(batch -> batch.endOffset() > position), byAge(retention.retriesMaxAgeMs(), time));
+                queue.firstWhere(batch -> batch.endOffset() > position),
+                byAge(retention.retriesMaxAgeMs(), timeline, time));
     }
 
-    private long byAge(long maxAgeMs, long time) {
-        return maxAgeMs < 0
-                ? 0
-                : queue.firstWhere(
-                        batch -> batch.storeTimeMs() > applied.head.pauses().cutoff(time, maxAgeMs));
+    private long byAge(long maxAgeMs, Timeline timeline, long time) {
+        if (maxAgeMs < 0) {
+            return 0;
+        }
+        QueueEntry oldest = timeline.jumps().isEmpty() ? null : queue.floor(queue.start());
+        long cutoff = applied.head.pauses().cutoff(timeline, oldest == null ? 0 : oldest.storeTimeMs(), time, maxAgeMs);
+        return queue.firstWhere(batch -> batch.storeTimeMs() > cutoff);
     }
 
     private long bySize(long maxBytes) {

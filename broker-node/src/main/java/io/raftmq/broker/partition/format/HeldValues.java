@@ -4,6 +4,7 @@ import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.broker.partition.model.held.BodyId;
 import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.held.HeldRun;
+import io.raftmq.broker.partition.model.time.TimerTerms;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.BatchTraits;
@@ -18,6 +19,8 @@ public final class HeldValues {
     private static final int HALF = 1;
     /** Added to the kind if the owner's name follows it. */
     private static final int OWNED = 2;
+    /** Added if the timer's terms follow the born time. */
+    private static final int HAS_TERMS = 4;
 
     static final int MAX_OWNER_BYTES = 255;
 
@@ -25,7 +28,9 @@ public final class HeldValues {
 
     public static byte[] run(HeldRun run) {
         boolean owned = !run.owner().equals(HeldAccess.NO_OWNER);
-        ByteSink to = new ByteSink(48).u8((run.kind() == BatchKind.TIMED ? TIMED : HALF) + (owned ? OWNED : 0));
+        boolean hasTerms = !run.terms().equals(TimerTerms.implied(run.heldMs(), run.dueMs()));
+        ByteSink to = new ByteSink(48)
+                .u8((run.kind() == BatchKind.TIMED ? TIMED : HALF) + (owned ? OWNED : 0) + (hasTerms ? HAS_TERMS : 0));
         if (owned) {
             to.text(run.owner());
         }
@@ -38,6 +43,9 @@ public final class HeldValues {
                 .varint(run.firstSlot())
                 .varint(run.heldMs())
                 .zigzag(run.maxBornMs() - run.heldMs());
+        if (hasTerms) {
+            to.zigzag(run.terms().delayMs()).varint(run.terms().clockMs());
+        }
         to.varint(run.hashes().size());
         for (BatchIndex.Entry found : run.hashes()) {
             to.varint(found.slot()).i64(found.hash());
@@ -51,10 +59,10 @@ public final class HeldValues {
     public static HeldRun run(long first, byte[] value) {
         ByteSource from = new ByteSource(value);
         int kind = from.u8();
-        if (kind > HALF + OWNED) {
+        if (kind > HALF + OWNED + HAS_TERMS) {
             throw new UnreadableEntryException("unknown kind of delayed or half message: " + kind);
         }
-        String owner = kind >= OWNED ? from.text(MAX_OWNER_BYTES) : HeldAccess.NO_OWNER;
+        String owner = (kind & OWNED) != 0 ? from.text(MAX_OWNER_BYTES) : HeldAccess.NO_OWNER;
         int count = from.varint(1, Integer.MAX_VALUE);
         long dueMs = from.varint();
         BodyId body = new BodyId(from.varint(), from.varint(0, Integer.MAX_VALUE));
@@ -63,6 +71,9 @@ public final class HeldValues {
         int firstSlot = from.varint(0, Integer.MAX_VALUE);
         long heldMs = from.varint();
         long maxBornMs = heldMs + from.zigzag();
+        TimerTerms terms = (kind & HAS_TERMS) != 0
+                ? new TimerTerms(from.zigzag(), from.varint())
+                : TimerTerms.implied(heldMs, dueMs);
         List<BatchIndex.Entry> hashes = hashes(from, count);
         return new HeldRun(
                 first,
@@ -77,7 +88,8 @@ public final class HeldValues {
                 maxBornMs,
                 traits(from, count),
                 hashes,
-                owner);
+                owner,
+                terms);
     }
 
     private static List<BatchIndex.Entry> hashes(ByteSource from, int count) {

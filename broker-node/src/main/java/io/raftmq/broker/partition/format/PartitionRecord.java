@@ -22,6 +22,7 @@ public sealed interface PartitionRecord
                 PartitionRecord.Lease,
                 PartitionRecord.SkipLeases,
                 PartitionRecord.SkipNumbers,
+                TimeRecord,
                 PartitionRecord.Ack,
                 PartitionRecord.Fail,
                 PartitionRecord.ChangeVisibility,

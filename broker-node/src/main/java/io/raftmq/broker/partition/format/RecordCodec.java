@@ -92,6 +92,9 @@ public final class RecordCodec {
         if (record instanceof Fail r) {
             return DeadLetterCodec.write(r, to);
         }
+        if (record instanceof TimeRecord r) {
+            return TimeCodec.write(r, to);
+        }
         if (record instanceof TierRecord r) {
             return TierCodec.write(r, to);
         }
@@ -159,6 +162,10 @@ public final class RecordCodec {
             case RecordType.CUT_BATCH -> CutBatchCodec.read(from);
             case RecordType.ARCHIVED, RecordType.KEEP_LOCAL_FROM, RecordType.DROP_CHUNKS, RecordType.REPLACE_CHUNK ->
                 TierCodec.read(type, from);
+
+            case RecordType.SET_TIMELINE -> new TimeRecord.SetTimeline(TimeCodec.readTimeline(from));
+            case RecordType.DELAYS -> TimeCodec.readDelays(from);
+            case RecordType.RETIME -> TimeCodec.readRetime(from);
             case RecordType.SEAL -> new PartitionRecord.Seal();
             case RecordType.TRIM -> new Trim(from.varint(), from.varint(), from.varint());
             case RecordType.PACK_KEYS -> new PartitionRecord.PackKeys();

@@ -25,6 +25,10 @@ public final class RecordType {
     static final int REWIND_CLASSIC = 107;
     static final int REUSE_OFFSETS = 108;
     static final int REUSE_OFFSETS_AGAIN = 109;
+    static final int SET_TIMELINE = 110;
+    static final int DELAYS = 111;
+    static final int RETIME = 112;
+
     static final int RELEASE = 20;
     static final int FORGET_HELD = 21;
     static final int CARRY = 22;
@@ -133,6 +137,7 @@ public final class RecordType {
             case EVICT_GROUP, SEAL -> FeatureLevel.DORMANT_GROUPS;
             case ARCHIVED, KEEP_LOCAL_FROM, DROP_CHUNKS -> FeatureLevel.TIER;
             case REPLACE_CHUNK -> FeatureLevel.LOST_OBJECTS;
+            case SET_TIMELINE, DELAYS, RETIME -> FeatureLevel.TIMELINE;
             case CUT_BATCH -> FeatureLevel.TOPIC_TRIM;
             case OWN_HELD -> FeatureLevel.OWNERS;
             case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;

@@ -2,11 +2,13 @@ package io.raftmq.broker.partition.model;
 
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchIndex;
+import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.BatchTraits;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.MessageHeads;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * A producer's batch whose head, traits, size and CRC were checked; the only kind a partition takes. Made on the thread that
@@ -16,8 +18,10 @@ import java.nio.ByteBuffer;
  * @param traits what of its messages the partition must know
  * @param index by what its messages are found
  * @param bytes the whole batch, from position 0 to the limit; must not change until it was decided
+ * @param delaysMs by slot: the delay that a timed message asks for instead of its delivery time, or 0; empty if all are 0
  */
-public record CheckedBatch(BatchHeader header, BatchTraits traits, BatchIndex index, ByteBuffer bytes) {
+public record CheckedBatch(
+        BatchHeader header, BatchTraits traits, BatchIndex index, ByteBuffer bytes, List<Long> delaysMs) {
     /** A batch is never larger than this, whatever the settings: with its entry's head it must fit a Raft entry. */
     public static final int MAX_BYTES = (8 << 20) - 64;
 
@@ -63,10 +67,29 @@ public record CheckedBatch(BatchHeader header, BatchTraits traits, BatchIndex in
         try {
             checkSizes(header, bytes, maxMessageBytes);
             return new CheckedBatch(
-                    header, BatchTraits.read(bytes, 0, header), inOrder(BatchIndex.read(bytes, 0, header)), bytes);
+                    header,
+                    BatchTraits.read(bytes, 0, header),
+                    inOrder(BatchIndex.read(bytes, 0, header)),
+                    bytes,
+                    List.of());
         } catch (MalformedException e) {
             throw new BatchRefusedException(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** @throws BatchRefusedException with INVALID_ARGUMENT if they are not this batch's */
+    public CheckedBatch withDelays(List<Long> asked) {
+        if (asked.isEmpty()) {
+            return this;
+        }
+        if (header.kind() != BatchKind.TIMED
+                || asked.size() != header.count()
+                || asked.stream().anyMatch(delay -> delay < 0)) {
+            throw new BatchRefusedException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "delays_ms needs a timed batch, and a value of 0 or more for each of its messages");
+        }
+        return new CheckedBatch(header, traits, index, bytes, asked);
     }
 
     /** Held runs divide the hashes by slot, and cannot be stored if one lies before its run. Replay still accepts any order. */

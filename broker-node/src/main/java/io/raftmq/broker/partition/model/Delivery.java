@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.model;
 
+import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.client.wire.MessageTraits;
 
 /**
@@ -9,7 +10,7 @@ import io.raftmq.client.wire.MessageTraits;
  * @param laneRun neighbours of one lane that one receiver may have at once, at least 1
  * @param orderly whether all messages of the partition are one lane
  */
-public record Delivery(long timeMs, int laneRun, boolean orderly) {
+public record Delivery(Timeline timeline, long timeMs, int laneRun, boolean orderly) {
     /** The lane of an orderly group's messages. A message group may hash to it too, and then merely waits for them. */
     public static final long WHOLE_PARTITION = 1;
 
@@ -25,6 +26,7 @@ public record Delivery(long timeMs, int laneRun, boolean orderly) {
 
     /** Whether the time to live of a message of {@code batch} is over. */
     public boolean isExpired(QueueEntry batch, MessageTraits message) {
-        return message.hasTtl() && timeMs - batch.storeTimeMs() >= message.ttlMs();
+        return message.hasTtl()
+                && timeline.timeFor(batch.storeTimeMs(), timeMs) - batch.storeTimeMs() >= message.ttlMs();
     }
 }

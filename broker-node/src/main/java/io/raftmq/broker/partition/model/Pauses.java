@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.model;
 
+import io.raftmq.broker.partition.model.time.Timeline;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -46,6 +48,25 @@ public record Pauses(List<Pause> periods) {
             }
         }
         return cutoff;
+    }
+
+    /**
+     * The latest time of data that may expire now at this age. Neither pauses nor jumps of the clocks count.
+     *
+     * @param oldestMs the time of the oldest such data, or 0
+     */
+    public long cutoff(Timeline timeline, long oldestMs, long nowMs, long ageMs) {
+        if (timeline.jumps().isEmpty()) {
+            return cutoff(nowMs, ageMs);
+        }
+        long untilMs = timeline.agedUntil(oldestMs, nowMs);
+        Stream<Pause> jumps =
+                timeline.jumps().stream().map(jump -> new Pause(jump.atMs() - jump.uncountedMs(), jump.atMs()));
+        return new Pauses(Stream.concat(periods.stream(), jumps)
+                        .filter(pause -> pause.fromMs() < untilMs)
+                        .sorted(Comparator.comparingLong(Pause::fromMs))
+                        .toList())
+                .cutoff(untilMs, ageMs);
     }
 
     private static Pauses with(List<Pause> earlier, Pause last) {

@@ -117,7 +117,7 @@ public final class DeadLetterQueues {
         while (low < high) { // their times rise with their numbers
             long middle = low + (high - low) / 2;
             List<DeadLetter> letter = scan(group, middle, 1);
-            if (letter.isEmpty() || letter.get(0).deadMs() >= timeMs) {
+            if (letter.isEmpty() || state.head.timeline().toClock(letter.get(0).deadMs()) >= timeMs) {
                 high = middle;
             } else {
                 low = letter.get(0).number() + 1;

@@ -292,6 +292,8 @@ public final class MessageStories {
     /** Whether the time to live of a message in the queue is over at that time. */
     public boolean isOver(MessageTraits traits, long offset, long timeMs) {
         QueueEntry entry = queue.floor(offset);
-        return entry != null && traits.ttlMs() != MessageRecord.UNSET && timeMs - entry.storeTimeMs() >= traits.ttlMs();
+        return entry != null
+                && traits.ttlMs() != MessageRecord.UNSET
+                && applied.head.timeline().timeFor(entry.storeTimeMs(), timeMs) - entry.storeTimeMs() >= traits.ttlMs();
     }
 }

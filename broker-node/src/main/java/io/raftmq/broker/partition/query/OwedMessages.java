@@ -41,7 +41,7 @@ public final class OwedMessages {
             long middle = low + (high - low) / 2;
             Owed owed = next(middle);
             QueueEntry entry = owed == null ? null : owed.entry();
-            if (entry == null || entry.storeTimeMs() >= timeMs) {
+            if (entry == null || state.head.timeline().toClock(entry.storeTimeMs()) >= timeMs) {
                 high = middle;
             } else {
                 low = middle + 1;

@@ -65,9 +65,9 @@ public final class StoredMessages {
         return queue.priorities().end() > queue.start();
     }
 
-    /** The first retained offset whose batch was stored at or after {@code timeMs}; the end offset if there is none. */
+    /** The first retained offset whose batch was stored at or after that clock time; the end offset if there is none. */
     public long offsetForTime(long timeMs) {
-        return queue.firstWhere(batch -> batch.storeTimeMs() >= timeMs);
+        return queue.firstWhere(batch -> state.head.timeline().toClock(batch.storeTimeMs()) >= timeMs);
     }
 
     /**

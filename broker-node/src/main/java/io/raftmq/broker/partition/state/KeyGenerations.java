@@ -18,6 +18,7 @@ import io.raftmq.broker.partition.model.dedupe.RecentSend;
 import io.raftmq.broker.partition.model.keyed.Generation;
 import io.raftmq.broker.partition.model.keyed.Generations;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
+import io.raftmq.broker.partition.model.time.Timeline;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,10 +85,14 @@ public final class KeyGenerations {
     }
 
     /** The key's succeeded claim, unless it has expired. */
-    public @Nullable KeyClaim success(long table, KeyHash key, long nowMs) {
+    public @Nullable KeyClaim success(long table, KeyHash key, Timeline timeline, long nowMs) {
         byte[] value = find(table, key);
         KeyClaim claim = value == null ? null : ClaimCodec.value(value);
-        return claim != null && claim.holdsAt(nowMs) ? claim : null;
+        if (claim == null) {
+            return null;
+        }
+        long untilMs = timeline.extend(claim.untilMs());
+        return untilMs > nowMs ? new KeyClaim(claim.token(), claim.owner(), claim.succeeded(), untilMs) : null;
     }
 
     /** At most {@code most} tables, in the unsigned order of their ids. */
@@ -125,7 +130,7 @@ public final class KeyGenerations {
         update(id, new Generations(table.newer().withKey(nowMs, expiresAtMs), table.older()));
     }
 
-    void apply(GenerationRecord record, Claims inProgress, long nowMs, Changes changes) {
+    void apply(GenerationRecord record, Claims inProgress, Timeline timeline, long nowMs, Changes changes) {
         if (record instanceof CompleteClaim r) {
             inProgress.apply(new ClaimRecord.DropClaims(List.of(r.held())), changes);
             KeyClaim claim = new KeyClaim(r.token(), 0, true, r.untilMs());
@@ -138,7 +143,7 @@ public final class KeyGenerations {
         } else if (record instanceof FreeKeys r) {
             r.keys().forEach(key -> free(r.table(), key));
         } else if (record instanceof RotateKeys r) {
-            rotate(r.table(), nowMs, r.maxAgeMs());
+            rotate(r.table(), timeline, nowMs, r.maxAgeMs());
         } else {
             throw PartitionState.noReplayFor(record);
         }
@@ -159,13 +164,13 @@ public final class KeyGenerations {
         return generation.withoutKey();
     }
 
-    private void rotate(long id, long nowMs, long maxAgeMs) {
+    private void rotate(long id, Timeline timeline, long nowMs, long maxAgeMs) {
         Generations table = table(id);
         if (table == null) {
             update(id, Generations.openedAt(nowMs));
-        } else if (table.older().isExpired(nowMs, maxAgeMs)) {
+        } else if (table.older().isExpired(timeline, nowMs, maxAgeMs)) {
             delete(id, table.older());
-            if (table.newer().isExpired(nowMs, maxAgeMs)) {
+            if (table.newer().isExpired(timeline, nowMs, maxAgeMs)) {
                 delete(id, table.newer());
                 update(id, null);
             } else {

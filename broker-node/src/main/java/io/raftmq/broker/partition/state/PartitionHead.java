@@ -6,12 +6,14 @@ import io.raftmq.broker.partition.format.PartitionRecord.Trim;
 import io.raftmq.broker.partition.format.RestoreCodec;
 import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.format.TierLayout;
+import io.raftmq.broker.partition.format.TimeCodec;
 import io.raftmq.broker.partition.format.UnreadableEntryException;
 import io.raftmq.broker.partition.model.OffsetReuse;
 import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.held.HeldTotals;
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
+import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.store.StateReader;
 
 /** The scalars of a partition's state; stored as one value with each entry. */
@@ -23,6 +25,7 @@ public final class PartitionHead {
     private static final int SEALED = 8;
     private static final int HAS_ARCHIVE = 16;
     private static final int REUSES_OFFSETS = 32;
+    private static final int HAS_TIMELINE = 64;
 
     private long endOffset;
     private long logStart;
@@ -41,6 +44,7 @@ public final class PartitionHead {
     private boolean keepsLedgers;
     private boolean sealed;
     private Pauses pauses = Pauses.NONE;
+    private Timeline timeline = Timeline.NONE;
     private OffsetReuse reuse = OffsetReuse.NONE;
     private ArchiveTotals archive = ArchiveTotals.NONE;
     private final HeldTotals held;
@@ -71,7 +75,9 @@ public final class PartitionHead {
         held = new HeldTotals(from.varint(), from.varint(), from.varint(), from.varint(), from.varint());
         events = from.varint();
         int flags = from.left() > 0
-                ? from.varint(1, PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS | SEALED | HAS_ARCHIVE | REUSES_OFFSETS)
+                ? from.varint(
+                        1,
+                        PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS | SEALED | HAS_ARCHIVE | REUSES_OFFSETS | HAS_TIMELINE)
                 : 0;
         sealed = (flags & SEALED) != 0;
         keepsLedgers = (flags & KEEPS_LEDGERS) != 0;
@@ -81,6 +87,9 @@ public final class PartitionHead {
         }
         if ((flags & HAS_PAUSES) != 0) {
             pauses = RestoreCodec.readPauses(from);
+        }
+        if ((flags & HAS_TIMELINE) != 0) {
+            timeline = TimeCodec.readTimeline(from);
         }
         if ((flags & REUSES_OFFSETS) != 0) {
             reuse = new OffsetReuse(from.varint(), from.varint(), from.varint());
@@ -121,6 +130,7 @@ public final class PartitionHead {
         int flags = (packsKeys ? PACKS_KEYS : 0)
                 | (keepsLedgers ? KEEPS_LEDGERS : 0)
                 | (sealed ? SEALED : 0)
+                | (timeline.equals(Timeline.NONE) ? 0 : HAS_TIMELINE)
                 | (reuse.raftIndex() > 0 ? REUSES_OFFSETS : 0)
                 | (pauses.periods().isEmpty() ? 0 : HAS_PAUSES)
                 | (archive.archivedTo() > 0 ? HAS_ARCHIVE : 0);
@@ -133,6 +143,9 @@ public final class PartitionHead {
         }
         if ((flags & HAS_PAUSES) != 0) {
             RestoreCodec.write(pauses, to);
+        }
+        if ((flags & HAS_TIMELINE) != 0) {
+            TimeCodec.write(timeline, to);
         }
         if ((flags & REUSES_OFFSETS) != 0) {
             to.varint(reuse.firstOffset()).varint(reuse.raftIndex()).varint(reuse.sinceMs());
@@ -238,6 +251,14 @@ public final class PartitionHead {
 
     void seal() {
         sealed = true;
+    }
+
+    public Timeline timeline() {
+        return timeline;
+    }
+
+    void timeline(Timeline value) {
+        timeline = value;
     }
 
     public Pauses pauses() {

@@ -32,6 +32,7 @@ import io.raftmq.broker.partition.format.SpillRecord.SpillTails;
 import io.raftmq.broker.partition.format.StoryRecord;
 import io.raftmq.broker.partition.format.TakeoverRecord;
 import io.raftmq.broker.partition.format.TierRecord;
+import io.raftmq.broker.partition.format.TimeRecord;
 import io.raftmq.broker.partition.format.TransactionRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.PartitionLimits;
@@ -281,6 +282,12 @@ public final class PartitionState {
             forget(new ForgetProducers(producers.idleSince(Long.MAX_VALUE, producers.size())), changes);
         } else if (record instanceof ForgetProducers r) {
             forget(r, changes);
+        } else if (record instanceof TimeRecord.SetTimeline r) {
+            head.timeline(r.timeline());
+        } else if (record instanceof TimeRecord.Delays r) {
+            held.delay(r.delaysMs());
+        } else if (record instanceof TimeRecord.Retime r) {
+            r.timers().forEach(timer -> held.retime(timer.first(), timer.dueMs()));
         } else if (record instanceof TierRecord r) {
             TierReplay.apply(r, this, at.timeMs());
         } else if (record instanceof RestoreRecord r) {
@@ -296,7 +303,7 @@ public final class PartitionState {
         } else if (record instanceof ClaimRecord r) {
             claims.apply(r, changes);
         } else if (record instanceof GenerationRecord r) {
-            generations.apply(r, claims, at.timeMs(), changes);
+            generations.apply(r, claims, head.timeline(), at.timeMs(), changes);
         } else if (record instanceof DedupeRecord r) {
             new KeyedStore(this).apply(r, at, changes);
         } else if (record instanceof LedgerRecord.StartLedgers) {
@@ -350,7 +357,14 @@ public final class PartitionState {
     /** Holds the messages of a batch of {@code length} bytes; answers the first one's id. */
     long hold(BatchHeader batch, BatchTraits traits, BatchIndex index, At at, int length) {
         BodyId body = new BodyId(at.raftIndex(), at.position());
-        return held.hold(batch, traits, index, body, length, at.timeMs());
+        return held.hold(
+                batch,
+                traits,
+                index,
+                body,
+                length,
+                at.timeMs(),
+                at.timeMs() + head.timeline().offsetMs());
     }
 
     private long enqueue(StoreBatch record, At at, Changes changes) {

@@ -17,6 +17,7 @@ import io.raftmq.broker.partition.format.StoryRecord;
 import io.raftmq.broker.partition.format.TakeoverRecord;
 import io.raftmq.broker.partition.format.TakeoverRecord.Adopt;
 import io.raftmq.broker.partition.format.TierRecord;
+import io.raftmq.broker.partition.format.TimeRecord;
 import io.raftmq.broker.partition.format.TransactionRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.ProducerState;
@@ -93,6 +94,7 @@ public final class ReplayAfterGap {
             // A leader writes these again where they are needed.
             PartitionRecord.EvictGroup.class,
             PartitionRecord.Seal.class,
+            TimeRecord.Retime.class,
             LedgerRecord.StartLedgers.class,
             SpillRecord.Spill.class,
             SpillRecord.SpillTails.class,
@@ -227,6 +229,8 @@ public final class ReplayAfterGap {
             return new DedupeRecord.DropKeys(present);
         } else if (record instanceof GenerationRecord.FreeKeys r) {
             return r.table() != Generations.DEDUPE || state.generations.takesDedupeKeys() ? r : dropInstead(r);
+        } else if (record instanceof TimeRecord.SetTimeline r) {
+            return new TimeRecord.SetTimeline(r.timeline().retiming(true));
         } else if (record instanceof HeldRecord.Own r) {
             return new HeldRecord.Own(r.user(), alignHeldIds(r.firstId()));
         } else if (record instanceof TransactionRecord.BeginTransactions r) {
@@ -243,6 +247,7 @@ public final class ReplayAfterGap {
         boolean independent = record instanceof StoreBatch
                 || record instanceof DedupeRecord.SkipKeyed
                 || record instanceof HeldRecord.Carry
+                || record instanceof TimeRecord.Delays
                 || record instanceof RestoreRecord.PauseDeadlines
                 || record instanceof RestoreRecord.ResumeDeadlines
                 || record instanceof RestoreRecord.RewindClassic

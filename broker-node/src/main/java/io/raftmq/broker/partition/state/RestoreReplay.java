@@ -5,6 +5,7 @@ import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +37,13 @@ final class RestoreReplay {
         for (long id : record.transactions()) {
             OpenTransaction open = state.transactions.open(id);
             if (open != null && pauses.isPaused()) {
+                Timeline timeline = state.head.timeline();
                 long leftMs = Math.max(
-                        record.graceMs(), open.expiresAtMs() - pauses.last().fromMs());
-                OpenTransaction extended = open.expiringAt(timeMs + leftMs);
+                        record.graceMs(),
+                        open.expiresAtMs()
+                                - timeline.timeFor(
+                                        open.storedAtMs(), pauses.last().fromMs()));
+                OpenTransaction extended = open.expiringAt(timeline.timeFor(open.storedAtMs(), timeMs) + leftMs);
                 state.transactions.put(extended);
                 changes.transactionPut(extended);
             }

@@ -48,6 +48,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
     /** While more transfers are due than one round begins, as after a restart of a node with thousands of partitions. */
     private static final Duration BALANCE_AGAIN = Duration.ofMillis(50);
 
+    private static final Duration WATCH_CLOCKS_EVERY = Duration.ofSeconds(1);
     private static final Duration ATTEND_FAILURES_EVERY = Duration.ofSeconds(1);
 
     /** While the disk is short, expired messages do not wait for their turn. */
@@ -148,6 +149,15 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         every(RELIEVE_DISK_EVERY, () -> {
             if (disk.bytesToFree() > 0) {
                 duties.applyRetention(imageIsFresh.getAsBoolean(), image.get(), all -> true);
+            }
+        });
+        ClockWatch clocks = new ClockWatch(partitions, services);
+        Set<GroupId> affected = new HashSet<>();
+        every(WATCH_CLOCKS_EVERY, () -> {
+            affected.addAll(clocks.tick(image.get()));
+            if (!affected.isEmpty() && imageIsFresh.getAsBoolean()) {
+                duties.applyRetention(true, image.get(), affected::contains);
+                affected.clear();
             }
         });
         Turns retention = new Turns(services.limits().retentionCheck());

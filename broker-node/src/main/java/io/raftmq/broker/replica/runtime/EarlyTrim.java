@@ -48,7 +48,13 @@ public record EarlyTrim(Audience audience, long consumedBelow, long forcedBelow)
                     long unconsumed = Math.max(0, end - owedFrom);
                     counters.skipped().add(lost);
                     counters.earlyDeletions()
-                            .add(audience.topic(), end - start, unconsumed, lost, inLedgers, leader.nowMs());
+                            .add(
+                                    audience.topic(),
+                                    end - start,
+                                    unconsumed,
+                                    lost,
+                                    inLedgers,
+                                    leader.machine().timeline().toClock(leader.nowMs()));
                     LOG.warn(
                             "disk: {} offsets {} to {} of partition {} of topic {} before their retention ended, because a majority of its replicas is short of space; unconsumed: {}, by group: {}",
                             outcome == Outcome.APPLIED ? "deleted" : "may have deleted",

@@ -3,8 +3,8 @@ package io.raftmq.broker.replica.runtime;
 import java.util.function.LongSupplier;
 
 /**
- * Group time on a leader, in milliseconds since the Unix epoch. It begins with the leadership, at the median of the voters'
- * clocks but never before the time of the group's last entry, and goes on by the monotonic clock. Where that median turns out
+ * Group time on a leader, in milliseconds since the Unix epoch. It begins where {@link LeaderTime} says,
+ * and goes on by the monotonic clock. Where the voters' time turns out
  * to be elsewhere it is approached, a little faster or half as fast: so neither a wrong clock nor clocks that jump fire
  * anything at once, and clocks that were set right after the election count. Owned by the partition's loop.
  */
@@ -17,6 +17,9 @@ final class GroupClock {
 
     /** Group time that catches up gains a millisecond in so many: leases end that much earlier than their holders think. */
     private static final int GAINS_ONE_IN = 16;
+
+    /** Keeps a wait in nanoseconds from overflowing. */
+    private static final long MAX_WAIT_MS = 1L << 40;
 
     private final LongSupplier monotonicNanos;
     private long baseMs;
@@ -39,7 +42,7 @@ final class GroupClock {
     void approach(long votersMs) {
         long now = monotonicNanos.getAsLong();
         baseMs += msAfter(now - baseNanos);
-        baseNanos = now;
+        baseNanos = now - (now - baseNanos) % NANOS;
         ahead = Math.abs(votersMs - baseMs) <= SAME_MS ? 0 : votersMs - baseMs;
         if (far && ahead > FAR_MS && now - farSinceNanos >= FAR_MS * NANOS) {
             baseMs = votersMs;
@@ -54,7 +57,7 @@ final class GroupClock {
         if (groupMs == Long.MAX_VALUE) {
             return Long.MAX_VALUE;
         }
-        long missing = groupMs - baseMs;
+        long missing = Math.max(0, Math.min(groupMs - baseMs, MAX_WAIT_MS));
         // While it is approached, and once the voters' time is reached.
         long atItsPace = ahead > 0 ? (missing * GAINS_ONE_IN + GAINS_ONE_IN) / (GAINS_ONE_IN + 1) : missing * 2;
         long reached = missing - ahead;

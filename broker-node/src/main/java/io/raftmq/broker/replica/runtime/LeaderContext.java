@@ -19,6 +19,7 @@ import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
+import io.raftmq.broker.partition.result.PendingExpiry;
 import io.raftmq.broker.partition.result.Portion;
 import io.raftmq.broker.partition.result.Trimmed;
 import io.raftmq.broker.replica.read.ArchiveReads;
@@ -43,6 +44,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +74,8 @@ public final class LeaderContext {
     private final RaftGroup group;
     private final PartitionMachine machine;
     private final ProposalPump pump;
+    private final LeaderTime time;
+    private final UnaryOperator<MessageLite> toClockTimes;
     private final GroupClock clock;
     private final ParkedPolls polls;
     private final RuntimeServices services;
@@ -94,7 +98,7 @@ public final class LeaderContext {
             RaftGroup group,
             PartitionMachine machine,
             ProposalPump pump,
-            GroupClock clock,
+            LeaderTime time,
             ParkedPolls polls,
             RuntimeServices services,
             NotLeaderAnswers notLeader,
@@ -102,7 +106,10 @@ public final class LeaderContext {
         this.group = group;
         this.machine = machine;
         this.pump = pump;
-        this.clock = clock;
+        this.time = time;
+        this.toClockTimes =
+                header -> ClockTimes.convert(header, pump.leader().time().timeline());
+        this.clock = time.clock();
         this.polls = polls;
         this.services = services;
         this.notLeader = notLeader;
@@ -142,6 +149,11 @@ public final class LeaderContext {
     /** Group time, ms. */
     public long nowMs() {
         return clock.nowMs();
+    }
+
+    /** Converts a response by the timeline of the moment when it is sent, on any thread. */
+    UnaryOperator<MessageLite> toClockTimes() {
+        return toClockTimes;
     }
 
     /** The clocks that classic groups are decided by. */
@@ -193,8 +205,17 @@ public final class LeaderContext {
     }
 
     /** Lets group time follow the voters' clocks. */
-    void approach(long votersMs) {
-        clock.approach(votersMs);
+    public void checkClock() {
+        time.check();
+    }
+
+    PendingExpiry pendingExpiry(
+            Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
+        long leftMs = leader().time().suspendedMs(services.graceMs().getAsLong(), nowMs());
+        return leftMs == 0
+                ? PendingExpiry.NONE
+                : leader().expiryForecast()
+                        .in(leftMs, retention, subscribes, subscribers.get().keySet(), nowMs());
     }
 
     /** Decides what is let go of: messages that retention does not keep, and what nobody asked for in a long time. */
@@ -321,6 +342,7 @@ public final class LeaderContext {
 
     /** Leases nothing for a moment; {@code then} runs once all that was decided before is committed, or will not be. */
     void prepareHandover(int restMs, Runnable then) {
+        leader().time().recordNow(nowMs());
         leader().prepareHandover(restMs, nowMs(), then);
     }
 

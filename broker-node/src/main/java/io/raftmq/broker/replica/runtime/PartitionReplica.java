@@ -14,6 +14,7 @@ import io.raftmq.store.StateBatch;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -46,6 +47,8 @@ final class PartitionReplica {
 
     private @Nullable ProposalPump lastPump;
     private boolean ended;
+    /** When the state was last loaded or changed. */
+    private long appliedNanos;
 
     PartitionReplica(
             GroupId id,
@@ -115,7 +118,7 @@ final class PartitionReplica {
                 loaded,
                 () -> guarded("load its state", () -> {
                     loaded.join();
-                    status.applied(from.state().appliedIndex(), machine.groupTimeMs());
+                    noteApplied(from.state().appliedIndex());
                     status.waiting(machine.waiting());
                     status.stored(machine.stateSizes());
                     status.archived(machine.archive());
@@ -177,7 +180,7 @@ final class PartitionReplica {
     }
 
     private void applied(long index, RaftGroup by, boolean trimmed) {
-        status.applied(index, machine.groupTimeMs());
+        noteApplied(index);
         status.waiting(machine.waiting());
         status.stored(machine.stateSizes());
         status.archived(machine.archive());
@@ -187,6 +190,11 @@ final class PartitionReplica {
         if (trimmed) {
             cutLog(by);
         }
+    }
+
+    private void noteApplied(long index) {
+        appliedNanos = services.monotonicNanos().getAsLong();
+        status.applied(index, machine.timeline().toClock(machine.groupTimeMs()));
     }
 
     void lead(long term) {
@@ -205,8 +213,6 @@ final class PartitionReplica {
 
     private void serve(long term, RaftGroup in) {
         resuming = 0;
-        long votersTime = services.votersTimeMs().applyAsLong(in.membership().voters(), machine.groupTimeMs());
-        GroupClock clock = new GroupClock(Math.max(votersTime, machine.groupTimeMs()), services.monotonicNanos());
         ProposalPump pump = new ProposalPump(
                 machine.startLeading(term),
                 in,
@@ -215,9 +221,11 @@ final class PartitionReplica {
                 loop,
                 mailbox::submit);
         lastPump = pump;
-        leading = new LeaderContext(in, machine, pump, clock, polls, services, notLeader, this::whileLeading);
+        long idleMs = TimeUnit.NANOSECONDS.toMillis(services.monotonicNanos().getAsLong() - appliedNanos);
+        LeaderTime time = new LeaderTime(in, pump.leader().time(), machine.groupTimeMs(), idleMs, services, status);
+        leading = new LeaderContext(in, machine, pump, time, polls, services, notLeader, this::whileLeading);
         if (services.recoveredWithSites().getAsBoolean()) {
-            pump.leader().classic().verifyClientsIfNew(clock.nowMs());
+            pump.leader().classic().verifyClientsIfNew(leading.nowMs());
         }
         notLeader.nobodyLeads();
         status.serves(term);
@@ -265,8 +273,8 @@ final class PartitionReplica {
             return;
         }
         if (leading != null) {
-            leading.approach(
-                    services.votersTimeMs().applyAsLong(group.membership().voters(), leading.nowMs()));
+            leading.checkClock();
+            status.pendingExpiry(leading.pendingExpiry(retention, subscribes, subscribers));
             leading.applyRetention(retention, subscribes, subscribers);
         }
         cutLog(group);

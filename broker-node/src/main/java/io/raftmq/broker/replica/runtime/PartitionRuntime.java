@@ -187,6 +187,7 @@ public final class PartitionRuntime implements GroupListener {
 
     private void run(Call call, PartitionOperation operation, LeaderContext context) {
         try {
+            call.convertAnswer(context.toClockTimes());
             operation.run(context);
         } catch (RuntimeException e) {
             LOG.error("group {}: {} failed", id, call, e);

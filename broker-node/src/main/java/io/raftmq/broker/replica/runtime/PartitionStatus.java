@@ -3,6 +3,7 @@ package io.raftmq.broker.replica.runtime;
 import io.raftmq.broker.partition.model.StateSizes;
 import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.partition.query.WaitingMessages;
+import io.raftmq.broker.partition.result.PendingExpiry;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -12,7 +13,7 @@ public final class PartitionStatus {
     private final AtomicLong archiveHeldUntilNanos = new AtomicLong(System.nanoTime());
     private volatile long servingTerm;
     private volatile long appliedIndex;
-    private volatile long groupTimeMs;
+    private volatile long lastEntryMs;
     private volatile StateSizes stateSizes = StateSizes.NONE;
     private volatile long archivedTo;
     private volatile long archivedBytes;
@@ -21,6 +22,9 @@ public final class PartitionStatus {
     private volatile long pendingTimers;
     private volatile int openTransactions;
     private volatile long deadLetters;
+    private volatile long clockErrorMs;
+    private volatile boolean clockUnsettled;
+    private volatile PendingExpiry pendingExpiry = PendingExpiry.NONE;
 
     PartitionStatus() {}
 
@@ -44,9 +48,9 @@ public final class PartitionStatus {
         return appliedIndex;
     }
 
-    /** The group time of that entry; 0 before the first. */
-    public long groupTimeMs() {
-        return groupTimeMs;
+    /** The clock time of that entry; 0 before the first. */
+    public long lastEntryMs() {
+        return lastEntryMs;
     }
 
     /** As of that entry. */
@@ -84,6 +88,30 @@ public final class PartitionStatus {
         return deadLetters;
     }
 
+    /** How far this leader's time is ahead of the clocks, where the feature level keeps it from following them. */
+    public long clockErrorMs() {
+        return clockErrorMs;
+    }
+
+    /** Whether this leader is confirming a step of the clocks, or counting a grace period. */
+    public boolean isClockUnsettled() {
+        return clockUnsettled;
+    }
+
+    /** As of this leader's last retention check. */
+    public PendingExpiry pendingExpiry() {
+        return pendingExpiry;
+    }
+
+    void pendingExpiry(PendingExpiry value) {
+        pendingExpiry = value;
+    }
+
+    void clockChecked(long errorMs, boolean unsettled) {
+        clockErrorMs = errorMs;
+        clockUnsettled = unsettled;
+    }
+
     /** Who sees the term also sees that there is something new to report. */
     void serves(long term) {
         reportVersion.incrementAndGet();
@@ -92,6 +120,8 @@ public final class PartitionStatus {
 
     void servesNoMore() {
         servingTerm = 0;
+        clockChecked(0, false);
+        pendingExpiry = PendingExpiry.NONE;
     }
 
     void membershipChanged() {
@@ -99,7 +129,7 @@ public final class PartitionStatus {
     }
 
     void applied(long index, long timeMs) {
-        groupTimeMs = timeMs;
+        lastEntryMs = timeMs;
         appliedIndex = index;
     }
 

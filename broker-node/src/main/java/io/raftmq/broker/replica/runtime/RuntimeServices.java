@@ -1,5 +1,6 @@
 package io.raftmq.broker.replica.runtime;
 
+import io.raftmq.broker.cluster.clock.Uptime;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.model.PartitionLimits;
@@ -13,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param votersTimeMs the median of the wall clocks of a group's voters, ms since the Unix epoch; where two halves of them disagree,
  *     what lies between them and is nearest to the time given
  * @param monotonicNanos a clock that only goes forward, ns
+ * @param graceMs how long expiry waits after a jump in time
  * @param groupSettings of a consumer group, by name, as the newest metadata here says
  * @param featureLevel the cluster's, as the newest metadata here says
  * @param recoveredWithSites whether the cluster has a site and has been promoted or recovered
@@ -41,6 +44,8 @@ public record RuntimeServices(
         Function<PeerAddress, @Nullable LeaderHint> endpoints,
         ToLongBiFunction<Set<PeerAddress>, Long> votersTimeMs,
         LongSupplier monotonicNanos,
+        Supplier<Uptime> uptime,
+        LongSupplier graceMs,
         Function<String, GroupSettings> groupSettings,
         IntSupplier featureLevel,
         BooleanSupplier recoveredWithSites,

@@ -50,7 +50,7 @@ final class PartitionCleanup {
 
     private boolean deleteExpired() throws IOException, ArchiveLeader.Unavailable, InterruptedException {
         List<Chunk> due = leader.read((archive, nowMs) -> archive.deadChunks(0, CleanupStore.STEP).stream()
-                .takeWhile(dead -> nowMs - dead.deadSinceMs() >= store.deleteDelayMs())
+                .takeWhile(dead -> archive.deadForMs(dead, nowMs) >= store.deleteDelayMs())
                 .map(DeadChunk::chunk)
                 .toList());
         if (due.isEmpty() || leader.isHeld()) {

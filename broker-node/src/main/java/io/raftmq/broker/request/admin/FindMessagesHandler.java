@@ -140,7 +140,9 @@ final class FindMessagesHandler implements ApiHandler<FindMessagesRequest> {
         long next = request.getFromOffset();
         for (long id : ids) {
             QueueEntry entry = stories.heldEntry(id);
-            if (entry != null && !leader.isLost(entry) && isWithin(entry.storeTimeMs(), request)) {
+            if (entry != null
+                    && !leader.isLost(entry)
+                    && isWithin(leader.machine().timeline().toClock(entry.storeTimeMs()), request)) {
                 if (bytes > 0 && bytes + entry.length() > Waits.MAX_BYTES) {
                     header.setDone(false);
                     break;

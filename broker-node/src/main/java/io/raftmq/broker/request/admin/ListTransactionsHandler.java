@@ -2,6 +2,7 @@ package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.partition.model.held.HeldAccess;
+import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 import io.raftmq.broker.partition.query.WaitingMessages;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
@@ -34,12 +35,14 @@ final class ListTransactionsHandler implements ApiHandler<ListTransactionsReques
         HeldAccess access = Callers.listing(call, partitions.image());
         if (partition != null) {
             partition.submitAfterReadBarrier(
-                    call, leader -> call.answer(answer(leader.machine().waiting(), request, access)));
+                    call,
+                    leader -> call.answer(
+                            answer(leader.machine().waiting(), leader.machine().timeline(), request, access)));
         }
     }
 
     private static ListTransactionsResponse answer(
-            WaitingMessages waiting, ListTransactionsRequest request, HeldAccess access) {
+            WaitingMessages waiting, Timeline timeline, ListTransactionsRequest request, HeldAccess access) {
         ListTransactionsResponse.Builder answer =
                 ListTransactionsResponse.newBuilder().setOpen(waiting.openTransactions());
         int lookedAt = 0;
@@ -51,20 +54,20 @@ final class ListTransactionsHandler implements ApiHandler<ListTransactionsReques
             boolean wanted = request.getProducerGroup().isEmpty()
                     || request.getProducerGroup().equals(each.group());
             if (wanted && access.coversTransaction(each.owner(), each.group())) {
-                answer.addTransactions(info(each));
+                answer.addTransactions(info(each, timeline));
             }
         }
         return answer.build();
     }
 
-    private static TransactionInfo info(OpenTransaction transaction) {
+    private static TransactionInfo info(OpenTransaction transaction, Timeline timeline) {
         return TransactionInfo.newBuilder()
                 .setId(transaction.id())
                 .setProducerGroup(transaction.group())
                 .setStoreTimeMs(transaction.storedAtMs())
                 .setChecks(transaction.checks())
                 .setNextCheckMs(transaction.nextCheckMs())
-                .setExpiresMs(transaction.expiresAtMs())
+                .setExpiresMs(transaction.deadlineMs(timeline))
                 .build();
     }
 }

@@ -191,7 +191,7 @@ final class TraceMessageHandler implements ApiHandler<TraceMessageRequest> {
                 hold.setProducerGroup(access.coversTransaction(open.owner(), open.group()) ? open.group() : "")
                         .setChecks(open.checks())
                         .setNextCheckMs(open.nextCheckMs())
-                        .setExpiresMs(open.expiresAtMs());
+                        .setExpiresMs(open.deadlineMs(leader.machine().timeline()));
             }
             return hold.build();
         }

@@ -73,10 +73,11 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
         CheckedBatch batch;
         try {
             CheckedBatch sent = CheckedBatch.check(call.payload().nioBuffer(), maxMessageBytes(request));
-            batch = retry
+            CheckedBatch marked = retry
                     ? CopyBatches.marked(
                             sent, call.caller().session().principal(), request.getTopicUid(), partitions.image())
                     : sent;
+            batch = marked.withDelays(request.getDelaysMsList());
         } catch (BatchRefusedException e) {
             call.fail(e.code(), String.valueOf(e.getMessage()));
             return;

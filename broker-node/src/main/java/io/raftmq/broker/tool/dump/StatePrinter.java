@@ -89,7 +89,7 @@ final class StatePrinter {
                     owed != null && owed.offset() <= selection.toOffset();
                     owed = all.next(owed.offset() + 1)) {
                 QueueEntry entry = owed.entry();
-                if (entry != null && !selection.includesTime(entry.storeTimeMs())) {
+                if (entry != null && !selection.includesTime(machine.timeline().toClock(entry.storeTimeMs()))) {
                     continue;
                 }
                 MessageRecord message = entry == null
@@ -107,7 +107,7 @@ final class StatePrinter {
                             LineType.MESSAGE,
                             owed.offset() < committedEnd,
                             owed.offset(),
-                            entry.storeTimeMs(),
+                            machine.timeline().toClock(entry.storeTimeMs()),
                             message);
                     owed.groups().forEach(line.putArray("owedTo")::add);
                     output.print(line);
@@ -137,7 +137,7 @@ final class StatePrinter {
                                     LineType.MESSAGE,
                                     entry.queuedIndex() <= committedIndex,
                                     offset,
-                                    entry.storeTimeMs(),
+                                    machine.timeline().toClock(entry.storeTimeMs()),
                                     message));
                         }
                     }
@@ -155,7 +155,8 @@ final class StatePrinter {
                             LineType.TIMER,
                             timer.heldId(),
                             missing,
-                            line -> line.put("deliverAt", Lines.time(timer.dueMs())));
+                            line -> line.put(
+                                    "deliverAt", Lines.time(machine.timeline().toClock(timer.dueMs()))));
                 }
                 PendingTimer last = page.get(page.size() - 1);
                 page = machine.waiting().timers(last.dueMs(), last.heldId() + 1, PAGE);
@@ -193,7 +194,8 @@ final class StatePrinter {
             while (!page.isEmpty()) {
                 for (DeadLetter letter : page) {
                     if (selection.includesOffset(letter.offset())
-                            && selection.includesTime(letter.at().storeTimeMs())) {
+                            && selection.includesTime(
+                                    machine.timeline().toClock(letter.at().storeTimeMs()))) {
                         printDeadLetter(group, letter, missing);
                     }
                 }
@@ -215,12 +217,12 @@ final class StatePrinter {
                         LineType.DEAD_LETTER,
                         committed,
                         letter.offset(),
-                        letter.at().storeTimeMs(),
+                        machine.timeline().toClock(letter.at().storeTimeMs()),
                         message)
                 .put("group", group)
                 .put("reason", letter.reason().name())
                 .put("attempts", letter.attempts())
-                .put("deadTime", Lines.time(letter.deadMs()))
+                .put("deadTime", Lines.time(machine.timeline().toClock(letter.deadMs())))
                 .put("note", letter.note()));
     }
 

@@ -86,7 +86,8 @@ final class Surveys {
         } else {
             PartitionMachine partition = new PartitionMachine(PartitionLimits.DEFAULT);
             partition.load(store.state(id));
-            copy.setEndOffset(partition.endOffset()).setTimeMs(partition.groupTimeMs());
+            copy.setEndOffset(partition.endOffset())
+                    .setTimeMs(partition.timeline().toClock(partition.groupTimeMs()));
             copy.setRevivable(store.isRevivable(id));
             copy.setArchived(partition.archive().archivedTo() > 0
                     || !ArchivedEntries.unappliedChunks(store, id, copy.getLastIndex())

@@ -25,6 +25,9 @@ import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.model.tier.EntryRange;
+import io.raftmq.broker.partition.model.time.Jump;
+import io.raftmq.broker.partition.model.time.Timeline;
+import io.raftmq.broker.partition.model.timer.DueTimer;
 import io.raftmq.broker.partition.model.transaction.CheckSchedule;
 import io.raftmq.broker.partition.model.transaction.DecidedBy;
 import io.raftmq.client.wire.BatchTraits;
@@ -72,6 +75,10 @@ public final class RecordSamples {
             new RestoreRecord.RewindClassic(Map.of("billing", 300L)),
             new RestoreRecord.ReuseOffsets(),
             new RestoreRecord.ReuseOffsetsAgain(),
+            new TimeRecord.SetTimeline(
+                    Timeline.NONE.with(Jump.gap(1_000, 900_000)).setBack(300_000)),
+            new TimeRecord.Delays(List.of(10_000L, 0L, 300L)),
+            new TimeRecord.Retime(List.of(new DueTimer(900_000, 300, 2))),
             new PartitionRecord.PackKeys(),
             new PartitionRecord.EvictGroup(300),
             new PartitionRecord.Seal(),

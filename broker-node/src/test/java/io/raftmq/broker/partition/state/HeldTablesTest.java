@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.broker.partition.format.HeldKeys;
 import io.raftmq.broker.partition.model.held.BodyId;
 import io.raftmq.broker.partition.model.held.HeldRun;
+import io.raftmq.broker.partition.model.time.TimerTerms;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.BatchTraits;
@@ -50,7 +51,20 @@ class HeldTablesTest {
     void theLastMessageOfTheLongestRunIsFound() {
         int most = BatchHeader.MAX_HELD_COUNT;
         HeldRun run = new HeldRun(
-                7, most, BatchKind.HALF, 0, new BodyId(1, 0), 100, most, 0, 0, 0, BatchTraits.NONE, List.of(), "shop");
+                7,
+                most,
+                BatchKind.HALF,
+                0,
+                new BodyId(1, 0),
+                100,
+                most,
+                0,
+                0,
+                0,
+                BatchTraits.NONE,
+                List.of(),
+                "shop",
+                TimerTerms.implied(0, 0));
         tables.put(run);
         assertThat(tables.runOf(run.end() - 1)).isEqualTo(run);
         assertThat(tables.runOf(run.end())).isNull();

@@ -2,6 +2,7 @@ package io.raftmq.broker.replica.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.cluster.clock.Uptime;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.model.PartitionLimits;
@@ -64,6 +65,8 @@ class DeletedGroupsTest {
                 peer -> null,
                 (voters, near) -> System.currentTimeMillis(),
                 System::nanoTime,
+                () -> Uptime.NONE,
+                () -> 0,
                 group -> GroupSettings.DEFAULT,
                 () -> FeatureLevel.SUPPORTED,
                 () -> false,

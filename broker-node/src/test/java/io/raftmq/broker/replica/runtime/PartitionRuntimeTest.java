@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.WireProbe;
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.cluster.clock.Uptime;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PortTls;
@@ -90,6 +91,8 @@ class PartitionRuntimeTest {
                 peer -> null,
                 (voters, near) -> voters.equals(Set.of(FakeGroup.SELF)) ? votersTimeMs : 0,
                 () -> stoppedNanos == 0 ? System.nanoTime() : stoppedNanos,
+                () -> Uptime.NONE,
+                () -> 0,
                 group -> GroupSettings.DEFAULT,
                 () -> FeatureLevel.SUPPORTED,
                 () -> false,
@@ -215,6 +218,8 @@ class PartitionRuntimeTest {
         runtime.onLeaderStop();
         votersTimeMs = tomorrow - 3_600_000;
         runtime.onLeaderStart(2);
+        await(() -> group.open().size() == 1);
+        group.commitAll();
         assertThat(storeTime()).isBetween(tomorrow, tomorrow + 60_000);
     }
 

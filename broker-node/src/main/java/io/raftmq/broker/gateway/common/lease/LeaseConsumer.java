@@ -180,7 +180,11 @@ public final class LeaseConsumer {
                         ErrorCode.INVALID_ARGUMENT, "a consumer subscribes to at most " + MAX_TOPICS + " topics");
             }
             feed = new Feed(
-                    client, membership, topics, partition, profile.start().subscribedAt(System.currentTimeMillis()));
+                    client,
+                    membership,
+                    topics,
+                    partition,
+                    profile.start().subscribedAt(client.node().clockMs()));
             feeds.put(key, feed);
         }
         return feed;

@@ -21,7 +21,11 @@ final class Reservation {
         this.topic = topic;
         this.member = new Membership(client, group, profile);
         this.feed = new Feed(
-                client, member, Set.of(topic), Demand.ALL, profile.start().subscribedAt(System.currentTimeMillis()));
+                client,
+                member,
+                Set.of(topic),
+                Demand.ALL,
+                profile.start().subscribedAt(client.node().clockMs()));
     }
 
     /** Completes when the partitions' leaders know of it, or that has failed once. */

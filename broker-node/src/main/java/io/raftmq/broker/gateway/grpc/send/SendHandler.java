@@ -83,7 +83,9 @@ final class SendHandler {
     private Topic admit(Client client, Topic topic, List<Message> messages) {
         if (settings.strict()) {
             messages.forEach(message -> StrictMessages.check(
-                    message, topic.config().attributes().messageType(), System.currentTimeMillis()));
+                    message,
+                    topic.config().attributes().messageType(),
+                    client.node().clockMs()));
         }
         boolean fitsCompressed = messages.size() == 1
                 && SentMessages.isCompressed(messages.get(0))
@@ -104,7 +106,7 @@ final class SendHandler {
     }
 
     private static List<MessageRecord> convert(Rpc rpc, Topic topic, List<Message> messages) {
-        long now = System.currentTimeMillis();
+        long now = rpc.client().node().clockMs();
         int inflatable = Math.min(topic.config().maxMessageBytes(), InflatedBodies.MAX_BODY_BYTES);
         List<MessageRecord> records = new ArrayList<>(messages.size());
         for (Message message : messages) {

@@ -72,18 +72,27 @@ public final class MessageFields {
         } else if (deliverAt != MessageRecord.UNSET) {
             properties.put(TIMER_USED, Long.toString(deliverAt));
         }
-        return record(sent, envelope, properties, deliverAt, level);
+        boolean relative =
+                level > 0 || properties.containsKey("TIMER_DELAY_SEC") || properties.containsKey("TIMER_DELAY_MS");
+        long delayMs = relative && deliverAt != MessageRecord.UNSET ? deliverAt - nowMs : 0;
+        return record(sent, envelope, properties, deliverAt, level, delayMs);
     }
 
     /** A message that a RocketMQ broker has delivered. Its delay properties are kept as text, and have no effect. */
     public static MessageRecord toDeliveredRecord(SentMessage sent, long bornMs, String bornHost, int reconsumeTimes) {
         Map<String, String> properties = new LinkedHashMap<>(sent.properties());
         NOT_STORED.forEach(properties::remove);
-        return record(sent, new Envelope(bornMs, bornHost, reconsumeTimes, false), properties, MessageRecord.UNSET, 0);
+        return record(
+                sent, new Envelope(bornMs, bornHost, reconsumeTimes, false), properties, MessageRecord.UNSET, 0, 0);
     }
 
     private static MessageRecord record(
-            SentMessage sent, Envelope envelope, Map<String, String> properties, long deliverAt, int level) {
+            SentMessage sent,
+            Envelope envelope,
+            Map<String, String> properties,
+            long deliverAt,
+            int level,
+            long delayMs) {
         String tag = properties.remove(TAGS);
         List<String> keys = takeKeys(properties);
         String messageGroup = properties.remove(SHARDING_KEY);
@@ -104,7 +113,8 @@ public final class MessageFields {
                 0,
                 null,
                 Math.max(0, envelope.reconsumeTimes()),
-                MessageRecord.UNSET);
+                MessageRecord.UNSET,
+                delayMs);
     }
 
     /** The record's own keys. The property stays if they do not add up to its text. */

@@ -9,6 +9,7 @@ import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /**
  * A broadcasting consumer keeps its offsets in a file, by topic name. If a topic was recreated after the group subscribed, its
@@ -22,6 +23,7 @@ final class BroadcastOffsets {
 
     private final QueueCalls queues;
     private final SubscriptionTimes subscribed;
+    private final LongSupplier clock;
     private final ConnectionMemory<Reader, Boolean> started = new ConnectionMemory<>();
     private final GivenOffsets<Queue> given = new GivenOffsets<>();
     private final ConnectionMemory<Reader, Boolean> recorded = new ConnectionMemory<>();
@@ -30,7 +32,8 @@ final class BroadcastOffsets {
 
     private record Reader(String group, Queue queue) {}
 
-    BroadcastOffsets(QueueCalls queues, SubscriptionTimes subscribed) {
+    BroadcastOffsets(QueueCalls queues, SubscriptionTimes subscribed, LongSupplier clock) {
+        this.clock = clock;
         this.subscribed = subscribed;
         this.queues = queues;
     }
@@ -67,7 +70,7 @@ final class BroadcastOffsets {
             started.put(pull.connection(), reader, true);
             return CompletableFuture.completedFuture(pull.offset());
         }
-        long fromMs = Math.max(sinceMs, System.currentTimeMillis() - MAX_LOOK_BACK_MS);
+        long fromMs = Math.max(sinceMs, clock.getAsLong() - MAX_LOOK_BACK_MS);
         return OffsetHandlers.list(
                         pull.exchange(), topic, ListOffsetsRequest.newBuilder().setTimeMs(fromMs))
                 .thenApply(found -> {

@@ -62,7 +62,8 @@ final class CommitHandlers {
         this.splits = splits;
         this.cohorts = cohorts;
         this.resets = resets;
-        this.broadcasts = new BroadcastOffsets(queues, subscribed);
+        this.broadcasts =
+                new BroadcastOffsets(queues, subscribed, context.node().clock());
         this.context = context;
         this.queues = queues;
         this.reporter = reporter;
@@ -72,8 +73,8 @@ final class CommitHandlers {
 
     void register(CommandTable table) {
         context.clients()
-                .onGroupChange(group ->
-                        subscribed.update(group, context.clients().members(group), System.currentTimeMillis()));
+                .onGroupChange(group -> subscribed.update(
+                        group, context.clients().members(group), context.node().clockMs()));
         table.register(
                 QUERY_CONSUMER_OFFSET, exchange -> ofGroup(exchange, (group, topic) -> query(exchange, group, topic)));
         table.register(

@@ -73,7 +73,8 @@ final class GroupTopics {
                 message.priority(),
                 null,
                 (int) Math.min(Integer.MAX_VALUE, message.reconsumeTimes() + 1L),
-                MessageRecord.UNSET);
+                MessageRecord.UNSET,
+                level > 0 ? delays.delayMs(level) : 0);
     }
 
     /** Such a topic has one partition, unless an administrator added more. */

@@ -119,7 +119,11 @@ final class SendBackHandler implements CommandHandler {
                                         InflatedBodies.widen(topic, exchange.image()),
                                         GroupTopics.partition(topic),
                                         List.of(GroupTopics.copy(
-                                                failed, origin, level, delays, System.currentTimeMillis())),
+                                                failed,
+                                                origin,
+                                                level,
+                                                delays,
+                                                context.node().clockMs())),
                                         null,
                                         exchange.user(),
                                         exchange.connection().clientId()),

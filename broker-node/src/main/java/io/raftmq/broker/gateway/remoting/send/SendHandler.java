@@ -149,7 +149,7 @@ final class SendHandler implements CommandHandler {
                 : List.of(new SentMessage(header.flag(), body, header.properties()));
         var envelope = new MessageFields.Envelope(
                 header.bornMs(), exchange.connection().address(), header.reconsumeTimes(), half);
-        long now = System.currentTimeMillis();
+        long now = context.node().clockMs();
         List<MessageRecord> records = new ArrayList<>(sent.size());
         for (SentMessage message : sent) {
             if (message.body().length > Topics.maxBodyBytes(topic)) {

@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.model.dedupe;
 
 import io.raftmq.broker.partition.model.keyed.KeyHash;
+import io.raftmq.broker.partition.model.time.Timeline;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,7 @@ public final class Sieve {
             List<KeyHash> keys,
             Function<KeyHash, @Nullable KeyedMessage> known,
             Predicate<KeyedMessage> lost,
+            Timeline timeline,
             long nowMs,
             long windowMs,
             long nextOffset) {
@@ -42,7 +44,10 @@ public final class Sieve {
         for (KeyHash key : keys) {
             KeyedMessage before = fresh.get(key);
             KeyedMessage found = before != null ? before : known.apply(key);
-            if (found != null && (before != null || (found.countsAt(nowMs, windowMs) && !lost.test(found)))) {
+            if (found != null
+                    && (before != null
+                            || (found.countsAt(timeline.timeFor(found.storeTimeMs(), nowMs), windowMs)
+                                    && !lost.test(found)))) {
                 sifted.add(new Sifted(found, found, true));
             } else {
                 KeyedMessage stored = KeyedMessage.queued(offset++, nowMs, windowMs);

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.model.held;
 
+import io.raftmq.broker.partition.model.time.TimerTerms;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
@@ -19,6 +20,7 @@ public final class HeldMessages {
     // Handed from one record to the next within an entry, and therefore not stored.
     private String nextOwner = HeldAccess.NO_OWNER;
     private long nextOwnedId;
+    private List<Long> nextDelaysMs = List.of();
 
     public HeldMessages(HeldStore store, HeldTotals totals) {
         this.store = store;
@@ -40,6 +42,20 @@ public final class HeldMessages {
         nextOwner = user;
     }
 
+    /** Sets the delays of the batch that is held next, by slot; 0 where the delivery time holds. */
+    public void delay(List<Long> delaysMs) {
+        nextDelaysMs = delaysMs;
+    }
+
+    /** Moves the run of timers that begins with this message, if there still is one. */
+    public void retime(long first, long dueMs) {
+        HeldRun run = store.runOf(first);
+        if (run != null && run.kind() == BatchKind.TIMED) {
+            store.remove(run);
+            store.put(run.dueAt(dueMs));
+        }
+    }
+
     /** The owner of the batch that is held next. */
     public String nextOwner() {
         return nextOwnedId == totals.nextId() ? nextOwner : HeldAccess.NO_OWNER;
@@ -51,22 +67,31 @@ public final class HeldMessages {
      * @param traits as the batch has them
      * @param index by what its messages are found
      * @param length bytes of the batch
+     * @param clockMs what the clocks show at {@code timeMs}
      * @return the held id of the first message; the others follow
      */
-    public long hold(BatchHeader batch, BatchTraits traits, BatchIndex index, BodyId body, int length, long timeMs) {
+    public long hold(
+            BatchHeader batch,
+            BatchTraits traits,
+            BatchIndex index,
+            BodyId body,
+            int length,
+            long timeMs,
+            long clockMs) {
         long first = totals.nextId();
         String owner = nextOwner();
         bodies.pin(body, length, batch.count());
         Deque<BatchIndex.Entry> hashes = new ArrayDeque<>(index.hashes());
         int slot = 0;
         while (slot < batch.count()) {
-            int count = together(batch, traits, slot);
-            boolean timed = batch.kind() == BatchKind.TIMED;
+            int count = together(batch, traits, slot, clockMs);
+            TimerTerms terms =
+                    batch.kind() == BatchKind.TIMED ? terms(traits, slot, clockMs) : TimerTerms.implied(timeMs, 0);
             HeldRun run = new HeldRun(
                     first + slot,
                     count,
                     batch.kind(),
-                    timed ? due(traits, slot) : 0,
+                    Math.max(0, timeMs + terms.delayMs()),
                     body,
                     length,
                     batch.count(),
@@ -75,11 +100,13 @@ public final class HeldMessages {
                     batch.maxBornMs(),
                     delivered(traits, slot, count),
                     next(hashes, slot, count),
-                    owner);
+                    owner,
+                    terms);
             store.put(run);
             totals.held(run);
             slot += count;
         }
+        nextDelaysMs = List.of();
         return first;
     }
 
@@ -135,15 +162,23 @@ public final class HeldMessages {
         return next;
     }
 
-    private static int together(BatchHeader batch, BatchTraits traits, int slot) {
+    private int together(BatchHeader batch, BatchTraits traits, int slot, long clockMs) {
         int count = 1;
         if (batch.kind() == BatchKind.TIMED) {
-            long due = due(traits, slot);
-            while (slot + count < batch.count() && due(traits, slot + count) == due) {
+            TimerTerms terms = terms(traits, slot, clockMs);
+            while (slot + count < batch.count()
+                    && terms(traits, slot + count, clockMs).equals(terms)) {
                 count++;
             }
         }
         return count;
+    }
+
+    private TimerTerms terms(BatchTraits traits, int slot, long clockMs) {
+        long delayMs = slot < nextDelaysMs.size() ? nextDelaysMs.get(slot) : 0;
+        return delayMs > 0
+                ? new TimerTerms(delayMs, 0)
+                : new TimerTerms(due(traits, slot) - clockMs, due(traits, slot));
     }
 
     /** A time before 1970 is as much in the past as 1970. */

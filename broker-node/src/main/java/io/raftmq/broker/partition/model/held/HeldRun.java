@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.model.held;
 
+import io.raftmq.broker.partition.model.time.TimerTerms;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.BatchTraits;
@@ -35,10 +36,29 @@ public record HeldRun(
         long maxBornMs,
         BatchTraits traits,
         List<BatchIndex.Entry> hashes,
-        String owner) {
+        String owner,
+        TimerTerms terms) {
 
     public HeldRun {
         hashes = List.copyOf(hashes);
+    }
+
+    HeldRun dueAt(long timeMs) {
+        return new HeldRun(
+                first,
+                count,
+                kind,
+                timeMs,
+                body,
+                length,
+                batchCount,
+                firstSlot,
+                heldMs,
+                maxBornMs,
+                traits,
+                hashes,
+                owner,
+                terms);
     }
 
     /** The held id after the last message. */
@@ -67,7 +87,8 @@ public record HeldRun(
                 maxBornMs,
                 traits.slice(skipped, many),
                 part(hashes, skipped, many),
-                owner);
+                owner,
+                terms);
     }
 
     /** The hashes of {@code many} messages from a slot on, counted from there. */

@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.model.keyed;
 
+import io.raftmq.broker.partition.model.time.Timeline;
+
 /**
  * The keys that a table took in one period. They are deleted together.
  *
@@ -22,7 +24,8 @@ public record Generation(long id, long keys, long lastWriteMs, long expiresAtMs)
     }
 
     /** Whether none of its keys is in force, given that none lasts longer than {@code maxAgeMs}. */
-    public boolean isExpired(long nowMs, long maxAgeMs) {
-        return keys == 0 || expiresAtMs <= nowMs || nowMs - lastWriteMs >= maxAgeMs;
+    public boolean isExpired(Timeline timeline, long nowMs, long maxAgeMs) {
+        long timeMs = timeline.timeFor(lastWriteMs, nowMs);
+        return keys == 0 || expiresAtMs <= timeMs || timeMs - lastWriteMs >= maxAgeMs;
     }
 }

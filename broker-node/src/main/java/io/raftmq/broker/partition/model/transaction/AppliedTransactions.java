@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.model.transaction;
 
+import io.raftmq.broker.partition.model.time.Timeline;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -76,13 +77,15 @@ public final class AppliedTransactions implements Transactions {
     }
 
     @Override
-    public List<OpenTransaction> expired(long nowMs, int most) {
+    public List<OpenTransaction> expired(Timeline timeline, long nowMs, int most) {
         List<OpenTransaction> expired = new ArrayList<>();
         for (OpenTransaction each : byExpiry) {
             if (each.expiresAtMs() > nowMs || expired.size() >= most) {
                 break;
             }
-            expired.add(each);
+            if (each.isExpired(timeline, nowMs)) {
+                expired.add(each);
+            }
         }
         return expired;
     }

@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.model.transaction;
 
+import io.raftmq.broker.partition.model.time.Timeline;
+
 /**
  * A transaction without a decision yet.
  *
@@ -22,6 +24,15 @@ public record OpenTransaction(
     /** Group time of the forced rollback. */
     public long expiresAtMs() {
         return storedAtMs + schedule.timeoutMs();
+    }
+
+    /** The earliest time of the forced rollback, given the jumps in time since it began. */
+    public long deadlineMs(Timeline timeline) {
+        return expiresAtMs() + timeline.uncountedMs(storedAtMs, Long.MAX_VALUE);
+    }
+
+    public boolean isExpired(Timeline timeline, long nowMs) {
+        return expiresAtMs() <= timeline.timeFor(storedAtMs, timeline.agedUntil(storedAtMs, nowMs));
     }
 
     /** This one, asked about now once more. */

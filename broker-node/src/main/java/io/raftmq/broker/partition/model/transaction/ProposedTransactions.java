@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.model.transaction;
 
 import io.raftmq.broker.partition.model.inflight.PendingWrites;
 import io.raftmq.broker.partition.model.inflight.PendingWrites.Word;
+import io.raftmq.broker.partition.model.time.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -65,8 +66,8 @@ public final class ProposedTransactions implements Transactions {
     }
 
     @Override
-    public List<OpenTransaction> expired(long nowMs, int most) {
-        return untouched(applied.expired(nowMs, most + touched.size()), most);
+    public List<OpenTransaction> expired(Timeline timeline, long nowMs, int most) {
+        return untouched(applied.expired(timeline, nowMs, most + touched.size()), most);
     }
 
     @Override

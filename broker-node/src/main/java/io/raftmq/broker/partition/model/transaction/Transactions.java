@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.model.transaction;
 
+import io.raftmq.broker.partition.model.time.Timeline;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ public interface Transactions {
     List<OpenTransaction> due(String group, Predicate<String> owners, long nowMs, int most);
 
     /** At most {@code most} whose time is over, the longest over first. */
-    List<OpenTransaction> expired(long nowMs, int most);
+    List<OpenTransaction> expired(Timeline timeline, long nowMs, int most);
 
     void put(OpenTransaction transaction);
 

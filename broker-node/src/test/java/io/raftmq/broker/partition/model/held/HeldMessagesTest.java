@@ -83,7 +83,7 @@ class HeldMessagesTest {
         for (long due : dues) {
             traits.add(new MessageTraits(due, due % 2, 0, MessageRecord.UNSET, 0, 0));
         }
-        return held.hold(header(TIMED, dues.length), BatchTraits.of(traits), BatchIndex.NONE, body, 1_000, 5);
+        return held.hold(header(TIMED, dues.length), BatchTraits.of(traits), BatchIndex.NONE, body, 1_000, 5, 5);
     }
 
     @Test
@@ -100,7 +100,7 @@ class HeldMessagesTest {
 
     @Test
     void halfMessagesAreEachOnTheirOwn() {
-        held.hold(header(HALF, 3), BatchTraits.NONE, BatchIndex.NONE, new BodyId(9, 20), 90, 5);
+        held.hold(header(HALF, 3), BatchTraits.NONE, BatchIndex.NONE, new BodyId(9, 20), 90, 5, 5);
         assertThat(store.runs).hasSize(3);
         assertThat(totals.half()).isEqualTo(3);
         assertThat(held.take(2, 1)).isNotNull();
@@ -119,7 +119,7 @@ class HeldMessagesTest {
                         new BatchIndex.Entry(3, 74)));
         MessageTraits later = new MessageTraits(200, 0, 0, MessageRecord.UNSET, 0, 0);
         BatchTraits traits = BatchTraits.of(List.of(due, due, due, later));
-        held.hold(header(TIMED, 4), traits, index, new BodyId(9, 20), 90, 5);
+        held.hold(header(TIMED, 4), traits, index, new BodyId(9, 20), 90, 5, 5);
         assertThat(store.runs.values())
                 .extracting(HeldRun::hashes)
                 .containsExactly(index.hashes().subList(0, 3), List.of(new BatchIndex.Entry(0, 74)));

@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.model.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.partition.model.time.Timeline;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -139,7 +140,9 @@ class TransactionsTest {
         assertThat(applied.due("g", owner -> true, time, 1_000))
                 .as("seed %d", seed)
                 .isEqualTo(model.due("g", time));
-        assertThat(applied.expired(time, 1_000)).as("seed %d", seed).isEqualTo(model.expired(time));
+        assertThat(applied.expired(Timeline.NONE, time, 1_000))
+                .as("seed %d", seed)
+                .isEqualTo(model.expired(time));
         assertThat(applied.openFrom(nextId / 2))
                 .as("seed %d", seed)
                 .containsExactlyElementsOf(model.open.tailMap(nextId / 2, true).values());

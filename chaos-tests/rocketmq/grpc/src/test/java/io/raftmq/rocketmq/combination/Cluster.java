@@ -6,8 +6,11 @@ import io.raftmq.rocketmq.Broker;
 import io.raftmq.rocketmq.delivery.Site;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
@@ -22,6 +25,8 @@ final class Cluster implements AutoCloseable {
 
     /** The nodes that a load balancer would use: those of the active site that are not being stopped. */
     final List<Integer> serving = new CopyOnWriteArrayList<>();
+
+    private final Map<Integer, Duration> clockErrors = new ConcurrentHashMap<>();
 
     private volatile Site site;
 
@@ -106,5 +111,10 @@ final class Cluster implements AutoCloseable {
                 broker) {
             site.close();
         }
+    }
+
+    /** Overlapping shifts add up. */
+    void shiftClock(int node, Duration by) {
+        broker.host(node).shiftClock(clockErrors.merge(node, by, Duration::plus));
     }
 }

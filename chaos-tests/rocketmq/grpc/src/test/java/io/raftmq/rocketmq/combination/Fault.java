@@ -21,9 +21,13 @@ enum Fault {
     LINK_CUT,
     ISOLATION,
     STORE_OUTAGE,
-    LOW_DISK;
+    LOW_DISK,
+    CLOCK_STEP,
+    ALL_CLOCKS_STEP;
 
     static final Duration MAX_CLOCK_OFFSET = Duration.ofMillis(800);
+    private static final List<Duration> CLOCK_STEPS =
+            List.of(Duration.ofDays(300), Duration.ofHours(8), Duration.ofMinutes(-5), Duration.ofDays(-30));
     private static final long GIB = 1L << 30;
 
     /** Begins the fault, and returns what ends it. */
@@ -48,9 +52,10 @@ enum Fault {
             }
             case CLOCK_OFFSET -> {
                 Duration offset = random.nextBoolean() ? MAX_CLOCK_OFFSET : MAX_CLOCK_OFFSET.negated();
-                host.shiftClock(offset);
-                yield () -> host.shiftClock(Duration.ZERO);
+                yield shiftClocks(cluster, List.of(node), offset);
             }
+            case CLOCK_STEP -> shiftClocks(cluster, List.of(node), Plan.pick(CLOCK_STEPS, random));
+            case ALL_CLOCKS_STEP -> shiftClocks(cluster, cluster.serving, Plan.pick(CLOCK_STEPS, random));
             case KILL -> {
                 cluster.kill(node);
                 yield () -> cluster.restart(node);
@@ -69,6 +74,15 @@ enum Fault {
                 yield () -> Simulation.setDiskSpace(dir, 100 * GIB, 60 * GIB);
             }
         };
+    }
+
+    boolean isClockStep() {
+        return this == CLOCK_STEP || this == ALL_CLOCKS_STEP;
+    }
+
+    private static Timeline.Action shiftClocks(Cluster cluster, List<Integer> nodes, Duration by) {
+        nodes.forEach(node -> cluster.shiftClock(node, by));
+        return () -> nodes.forEach(node -> cluster.shiftClock(node, by.negated()));
     }
 
     private static Timeline.Action cut(Host host, List<Host> others) {

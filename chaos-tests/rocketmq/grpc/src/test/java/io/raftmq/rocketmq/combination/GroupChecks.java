@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 
 /** Compares what a workload sent and its listeners saw with its topic, its dead letters and its ledger. */
 final class GroupChecks {
+    private static final long CLOCK_STEP_NOTICE_MS = 5_000;
     /** Enough for a dead member's lock, a route poll and a lease to expire one after another. */
     private static final long SETTLE_MS = 150_000;
     /** For work that the ledger does not show, such as the registration of a classic dead letter. */
@@ -152,12 +153,22 @@ final class GroupChecks {
         long tolerance = CLOCK_PRECISION_MS + (offset ? Fault.MAX_CLOCK_OFFSET.toMillis() : 0);
         none(
                 "came early",
-                message -> message.deliveries.stream()
-                        .anyMatch(delivery -> delivery.time() < message.dueAt() - tolerance));
+                message -> !metWrongClocks(message)
+                        && message.deliveries.stream()
+                                .anyMatch(delivery -> delivery.time() < message.dueAt() - tolerance));
         none(
                 "were repeated without cause",
                 message ->
                         message.successes().size() > excuses.maxSuccesses(message) * Math.max(1, maxCopies(message)));
+    }
+
+    /** Clocks that are all ahead make a delivery time look past, also for a leader that is elected then and takes the step for an outage. */
+    private boolean metWrongClocks(TrackedMessage message) {
+        return cluster
+                .timeline
+                .during(plan.name(), message.sentAt - CLOCK_STEP_NOTICE_MS, message.dueAt(), Timeline.Effect.FAULT)
+                .stream()
+                .anyMatch(event -> event.name().startsWith(Fault.ALL_CLOCKS_STEP.name()));
     }
 
     /** No FIFO message is first delivered before its predecessor has been processed. A concurrent classic listener keeps no order. */

@@ -57,14 +57,24 @@ record Plan(
         Random random = random(seed, "plan");
         boolean tier = random.nextBoolean();
         Standby standby = pick(List.of(Standby.values()), random);
-        List<ScheduledFault> faults = Stream.of(Fault.values())
+        Stream<ScheduledFault> drawn = Stream.of(Fault.values())
+                .filter(fault -> !fault.isClockStep())
                 .filter(fault -> (tier || fault != Fault.STORE_OUTAGE) && random.nextInt(4) > 0)
                 .map(fault -> new ScheduledFault(
                         fault,
                         1 + random.nextInt(standby.activeNodes),
                         random.nextInt(10_000),
-                        500 + random.nextInt(6_000)))
-                .toList();
+                        500 + random.nextInt(6_000)));
+        // Every history has these, for long enough that the leaders follow them.
+        Random clocks = random(seed, "clocks");
+        Stream<ScheduledFault> steps = Stream.of(Fault.values())
+                .filter(Fault::isClockStep)
+                .map(fault -> new ScheduledFault(
+                        fault,
+                        1 + clocks.nextInt(standby.activeNodes),
+                        clocks.nextInt(8_000),
+                        3_500 + clocks.nextInt(3_000)));
+        List<ScheduledFault> faults = Stream.concat(drawn, steps).toList();
         return new Plan(
                 seed,
                 tier,

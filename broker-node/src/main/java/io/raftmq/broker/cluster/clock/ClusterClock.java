@@ -1,0 +1,99 @@
+package io.raftmq.broker.cluster.clock;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftmq.store.threads.Periodic;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The time that most nodes' clocks show, and this node's {@link Uptime} by it. That is kept in the data directory, so that after a restart a
+ * partition that was merely idle is told from a jump in time. Without the file, expiry waits once more than it needs to. Thread-safe.
+ */
+public final class ClusterClock implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
+    private static final String FILE = "uptime";
+    private static final int MAX_FILE_BYTES = 4_096;
+    private static final long SAVE_EVERY_SECONDS = 15;
+    private static final long PRECISION_MS = 500;
+
+    private final Path file;
+    private final LongSupplier medianMs;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-clock", true));
+    private volatile Uptime uptime = Uptime.NONE;
+    /** When this node's clock last agreed with the median, by that clock. */
+    private volatile long agreedAtMs;
+
+    private boolean saveFailed;
+
+    public ClusterClock(Path directory, LongSupplier medianMs) {
+        this.file = directory.resolve(FILE);
+        this.medianMs = medianMs;
+    }
+
+    public void start() {
+        if (Files.exists(file)) {
+            try (InputStream in = Files.newInputStream(file)) {
+                uptime = Uptime.parse(new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.US_ASCII));
+            } catch (IOException | NumberFormatException e) {
+                LOG.warn("{} cannot be read, and will be replaced: {}", file, e.toString());
+            }
+        }
+        Periodic.start(thread, this::save, 0, SAVE_EVERY_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** This node's clock unless it is wrong, since the median varies with the network's latency. */
+    public long nowMs() {
+        long ownMs = System.currentTimeMillis();
+        if (Math.abs(ownMs - agreedAtMs) > PRECISION_MS) {
+            long median = medianMs.getAsLong();
+            if (Math.abs(median - ownMs) > PRECISION_MS) {
+                return median;
+            }
+            agreedAtMs = ownMs;
+        }
+        return ownMs;
+    }
+
+    public Uptime uptime() {
+        return uptime.seeing(nowMs());
+    }
+
+    private void save() {
+        uptime = uptime();
+        try {
+            Files.move(
+                    Files.writeString(file.resolveSibling(FILE + ".new"), uptime.text()),
+                    file,
+                    StandardCopyOption.ATOMIC_MOVE);
+            saveFailed = false;
+        } catch (IOException e) {
+            if (!saveFailed) {
+                LOG.warn("{} cannot be written: {}", file, e.toString());
+            }
+            saveFailed = true;
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+        try {
+            if (!thread.awaitTermination(5, TimeUnit.SECONDS)) {
+                LOG.warn("a write of {} is stuck; abandoning its thread", file);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

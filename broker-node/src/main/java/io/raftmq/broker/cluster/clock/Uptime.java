@@ -1,0 +1,81 @@
+package io.raftmq.broker.cluster.clock;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The latest periods of clock time that a node has seen pass, in the order in which it saw them. Immutable. */
+public record Uptime(List<Period> periods) {
+    public static final Uptime NONE = new Uptime(List.of());
+
+    /** A shorter interruption, such as a restart, does not end a period. */
+    private static final long TOLERANCE_MS = 60_000;
+
+    private static final int MAX_PERIODS = 32;
+
+    public record Period(long fromMs, long toMs) {}
+
+    /** The clock shows this time now. */
+    public Uptime seeing(long nowMs) {
+        List<Period> all = new ArrayList<>(periods);
+        Period last = all.isEmpty() ? null : all.get(all.size() - 1);
+        if (last != null && Math.abs(nowMs - last.toMs()) < TOLERANCE_MS) {
+            all.set(all.size() - 1, new Period(Math.min(last.fromMs(), nowMs), nowMs));
+        } else {
+            all.add(new Period(nowMs, nowMs));
+        }
+        return new Uptime(List.copyOf(all.subList(Math.max(0, all.size() - MAX_PERIODS), all.size())));
+    }
+
+    public boolean hasSeen(long timeMs) {
+        return periods.stream()
+                .anyMatch(period -> timeMs > period.fromMs() - TOLERANCE_MS && timeMs < period.toMs() + TOLERANCE_MS);
+    }
+
+    /** How much of the time between these two was seen to pass. */
+    public long between(long fromMs, long toMs) {
+        long seenMs = 0;
+        long reachedMs = fromMs;
+        for (Period period : periods.stream()
+                .sorted(Comparator.comparingLong(Period::fromMs))
+                .toList()) {
+            long endMs = Math.min(toMs, period.toMs());
+            seenMs += Math.max(0, endMs - Math.max(reachedMs, period.fromMs()));
+            reachedMs = Math.max(reachedMs, endMs);
+        }
+        return seenMs;
+    }
+
+    /** The gaps between periods after which the node has run for less than this, oldest first. */
+    public List<Period> recentGaps(long withinMs) {
+        List<Period> gaps = new ArrayList<>();
+        long ranMs = 0;
+        for (int i = periods.size() - 1; i > 0; i--) {
+            ranMs += periods.get(i).toMs() - periods.get(i).fromMs();
+            Period gap = new Period(periods.get(i - 1).toMs(), periods.get(i).fromMs());
+            if (ranMs >= withinMs || gap.toMs() < gap.fromMs()) {
+                break;
+            }
+            gaps.add(0, gap);
+        }
+        return gaps;
+    }
+
+    String text() {
+        return periods.stream()
+                .map(period -> period.fromMs() + " " + period.toMs() + "\n")
+                .collect(Collectors.joining());
+    }
+
+    /** @throws NumberFormatException if it is not what {@link #text} returns */
+    static Uptime parse(String text) {
+        return new Uptime(text.lines()
+                .map(line -> {
+                    int space = Math.max(0, line.indexOf(' '));
+                    return new Period(
+                            Long.parseLong(line.substring(0, space)), Long.parseLong(line.substring(space + 1)));
+                })
+                .toList());
+    }
+}

@@ -1,0 +1,142 @@
+package io.raftmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftmq.client.Diagnosis;
+import io.raftmq.client.Message;
+import io.raftmq.client.Producer;
+import io.raftmq.client.ProducerOptions;
+import io.raftmq.client.PullConsumer;
+import io.raftmq.client.PullConsumerOptions;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.TopicPartition;
+import io.raftmq.simulation.Simulation;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("cluster")
+class ClockJumpsTest {
+    private static final Duration YEAR = Duration.ofDays(365);
+    private static final Duration DELAY = Duration.ofSeconds(10);
+
+    @TempDir
+    Path dir;
+
+    @BeforeEach
+    void needsClockFaults() {
+        assumeTrue(Simulation.isActive());
+    }
+
+    @Test
+    void aSingleNodeThatStartsWithADateFarAheadKeepsItsMessages() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 1, Map.of("retention.check", "1s"));
+                RaftMqClient client = RaftMqClient.connect(cluster.bootstrap())) {
+            cluster.createTopic("orders", 1);
+            try (Producer producer = client.producer(ProducerOptions.defaults())) {
+                producer.send(Message.builder("orders").body("unread").build());
+            }
+            Instant stored = QueueReader.read(client, "orders", 1).get(0).storeTime();
+
+            for (int start = 0; start < 2; start++) {
+                restart(cluster, YEAR);
+                assertThat(deleted(client)).isZero();
+                Nodes.await("the finding", () -> !suspended(client).isEmpty());
+                assertThat(suspended(client).get(0)).contains("1 unconsumed message,", "orders");
+                assertThat(cluster.metric("raftmq_expiry_suspended_messages")).isEqualTo(1);
+                assertThat(cluster.metric("raftmq_expiry_grace_seconds")).isBetween(3_500.0, 3_600.0);
+            }
+
+            restart(cluster, Duration.ZERO);
+            cluster.restartWith(1, Map.of("retention.grace-period", "20s"));
+            Thread.sleep(25_000);
+            assertThat(suspended(client)).isEmpty();
+            assertThat(QueueReader.read(client, "orders", 1).get(0).storeTime()).isEqualTo(stored);
+            assertDelayHolds(client, "orders", () -> {});
+
+            restart(cluster, Duration.ofDays(4));
+            assertThat(deleted(client)).as("after an outage").isZero();
+            Thread.sleep(20_000);
+            assertThat(deleted(client)).isEqualTo(2);
+        }
+    }
+
+    private static long deleted(RaftMqClient client) {
+        try (PullConsumer consumer = client.pullConsumer(PullConsumerOptions.defaults())) {
+            return consumer.beginningOffset(new TopicPartition("orders", 0));
+        }
+    }
+
+    @Test
+    void aRestartAfterIdleTimeSuspendsNothing() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 1, Map.of("retention.check", "1s"))) {
+            cluster.produce(cluster.createTopic("orders", 1), 0);
+            Thread.sleep(90_000);
+            restart(cluster, Duration.ZERO);
+            assertThat(cluster.metric("raftmq_expiry_grace_seconds")).isZero();
+        }
+    }
+
+    @Test
+    void aDelayTakesItsTimeWhileClocksAreSetAndLeadersChange() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 3, Map.of("retention.check", "1s"));
+                RaftMqClient client = RaftMqClient.connect(cluster.bootstrap())) {
+            long uid = cluster.createTopic("orders", 1);
+            cluster.awaitPreferredLeader(uid);
+            int leader = cluster.leaderOf(uid);
+            assertDelayHolds(client, "orders", () -> cluster.host(leader).shiftClock(YEAR));
+            for (Duration error : List.of(YEAR.negated(), Duration.ZERO, YEAR)) {
+                assertDelayHolds(client, "orders", () -> shiftAll(cluster, error));
+            }
+            assertDelayHolds(client, "orders", () -> cluster.abort(leader));
+            assertThat(cluster.metric("raftmq_expiry_grace_seconds")).isPositive();
+            assertDelayHolds(client, "orders", () -> shiftAll(cluster, Duration.ZERO));
+            assertThat(cluster.metric("raftmq_expiry_grace_seconds")).isZero();
+            assertThat(QueueReader.read(client, "orders", 6))
+                    .allSatisfy(message -> assertThat(Duration.between(message.bornTime(), message.storeTime()))
+                            .isBetween(DELAY.minusMillis(500), DELAY.plusMillis(500)));
+        }
+    }
+
+    private static void assertDelayHolds(RaftMqClient client, String topic, Runnable meanwhile) throws Exception {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        try (Producer producer = client.producer(ProducerOptions.defaults());
+                PullConsumer consumer = client.pullConsumer(PullConsumerOptions.defaults())) {
+            long end = consumer.endOffset(partition);
+            producer.send(Message.builder(topic).body("due").delay(DELAY).build());
+            long dueMs = System.currentTimeMillis() + DELAY.toMillis();
+            meanwhile.run();
+            Thread.sleep(dueMs - 400 - System.currentTimeMillis());
+            assertThat(consumer.endOffset(partition)).as("not early").isEqualTo(end);
+            Thread.sleep(800);
+            assertThat(consumer.endOffset(partition)).as("not late").isEqualTo(end + 1);
+        }
+    }
+
+    private static void shiftAll(TestCluster cluster, Duration error) {
+        IntStream.rangeClosed(1, 3).forEach(node -> cluster.host(node).shiftClock(error));
+    }
+
+    /** Returns after several retention checks. */
+    private static void restart(TestCluster cluster, Duration error) throws Exception {
+        cluster.stop(1);
+        cluster.host(1).shiftClock(error);
+        cluster.start(1);
+        Thread.sleep(5_000);
+    }
+
+    private static List<String> suspended(RaftMqClient client) {
+        return client.admin().diagnose().findings().stream()
+                .filter(finding -> finding.check().equals("expiry-suspended"))
+                .map(Diagnosis.Finding::problem)
+                .toList();
+    }
+}

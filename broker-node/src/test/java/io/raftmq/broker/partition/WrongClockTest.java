@@ -1,0 +1,387 @@
+package io.raftmq.broker.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.PartitionLimits;
+import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.model.claim.ClaimRules;
+import io.raftmq.broker.partition.model.time.Timeline;
+import io.raftmq.broker.partition.result.ClaimAnswer;
+import io.raftmq.broker.partition.result.PendingExpiry;
+import io.raftmq.client.wire.BatchHeader;
+import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
+import io.raftmq.client.wire.proto.ClaimAction;
+import io.raftmq.client.wire.proto.ClaimRequest;
+import io.raftmq.client.wire.proto.CommitOffsetRequest;
+import io.raftmq.client.wire.proto.SettleClaimRequest;
+import io.raftmq.client.wire.proto.TransactionTerms;
+import io.raftmq.meta.record.FeatureLevel;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Everything that expires in a partition, with the clocks wrong. Messages, dead letters, transactions and keys last an hour here. */
+class WrongClockTest {
+    private static final long MINUTE = 60_000;
+    private static final long HOUR = 60 * MINUTE;
+    private static final long YEAR = 365 * 24 * HOUR;
+    private static final long GRACE = 2 * HOUR;
+    private static final Retention RETENTION = new Retention(HOUR, -1, 0);
+
+    private TestPartition p = new TestPartition();
+    private long trueMs = 50 * YEAR;
+    private long errorMs;
+
+    @ParameterizedTest
+    @ValueSource(longs = {YEAR, 8 * HOUR, -8 * HOUR, -40 * YEAR})
+    void aStartWithAWrongDateChangesNoAge(long wrongMs) {
+        for (boolean byRestart : List.of(true, false)) {
+            p = new TestPartition();
+            restart(0);
+            storeOneOfEach();
+            run(20 * MINUTE);
+            restart(wrongMs);
+            run(20 * MINUTE);
+            assertAllKept();
+            if (byRestart) {
+                restart(0);
+            } else {
+                step(0);
+            }
+            assertAllExpireIn(20 * MINUTE);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {YEAR, 5 * MINUTE, -5 * MINUTE, -YEAR})
+    void whatIsStoredUnderAWrongClockLastsItsTrueTime(long wrongMs) {
+        restart(0);
+        p.produce(1);
+        run(HOUR);
+        step(wrongMs);
+        long storedAt = trueMs;
+        storeOneOfEach();
+        run(20 * MINUTE);
+        step(0);
+        run(0);
+        assertThat(p.machine.timeline().toClock(p.machine.messages().storeTimeMs(1)))
+                .isEqualTo(storedAt);
+        assertThat(p.machine.messages().offsetForTime(storedAt)).isEqualTo(1);
+        assertThat(p.machine.messages().offsetForTime(storedAt + 1)).isEqualTo(p.machine.endOffset());
+        assertAllExpireIn(40 * MINUTE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {YEAR, -YEAR})
+    void aPartitionThatBeganUnderAWrongClockIsCorrectedByARestart(long wrongMs) {
+        restart(wrongMs);
+        storeOneOfEach();
+        send(message(MessageRecord.UNSET));
+        run(20 * MINUTE);
+        restart(0);
+        assertAllExpireIn(40 * MINUTE);
+    }
+
+    @Test
+    void afterAnOutageExpiryWaitsForRunningTimeAcrossRestarts() {
+        restart(0);
+        storeOneOfEach();
+        p.committed(p.leader.decideCommitOffset(
+                CommitOffsetRequest.newBuilder().setGroup("pull").setOffset(1).build(), 0, p.now));
+        trueMs += YEAR;
+        restart(0);
+        assertThat(p.leader.expiryForecast().in(GRACE, RETENTION, any -> true, Set.of(), p.now))
+                .isEqualTo(new PendingExpiry(GRACE, 2, 1, 1));
+        assertThat(p.leader.logStartUnder(RETENTION, p.now)).as("a preview").isEqualTo(3);
+        run(HOUR);
+        trueMs += 30_000;
+        restart(0);
+        run(HOUR - 1);
+        assertThat(kept()).containsExactly(true, true, true);
+        assertThat(p.machine.groups().names()).contains("pull");
+        run(1);
+        assertThat(kept()).containsExactly(false, false, false);
+        assertThat(p.machine.groups().names()).doesNotContain("pull");
+    }
+
+    @Test
+    void sizeAndDiskPressureDoNotWait() {
+        restart(0);
+        LongStream.range(0, 3).forEach(any -> p.produce(1));
+        restart(YEAR);
+        p.committed(p.leader.decideTrim(new Retention(HOUR, -1, 2), p.now));
+        assertThat(p.machine.logStartOffset()).isEqualTo(1);
+        p.committed(p.leader.decideTrim(new Retention(HOUR, 1, 0), p.now));
+        assertThat(p.machine.logStartOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void anIdlePartitionHasNoGap() {
+        restart(0);
+        p.produce(1);
+        run(YEAR);
+        run(YEAR);
+        restart(0);
+        assertThat(p.machine.timeline()).isEqualTo(Timeline.NONE);
+        run(YEAR);
+        p.leader.time().recordNow(p.now);
+        p.commitAll();
+        p.leaderChange();
+        p.leader.time().begin(trueMs, 0, false);
+        assertThat(p.machine.timeline()).as("after a transfer to a new node").isEqualTo(Timeline.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPartitionThatAnEarlierReleaseLeftInTheFutureComesBack(boolean newLeader) {
+        p = new TestPartition(PartitionLimits.DEFAULT, FeatureLevel.TIMELINE - 1);
+        restart(0);
+        p.produce(1);
+        trueMs += 20 * MINUTE;
+        p.now = trueMs + 8 * HOUR;
+        p.produce(1);
+        send(message(trueMs + 24 * HOUR));
+        p.featureLevel += newLeader ? 1 : 0;
+        p.leaderChange();
+        p.now = p.leader.time().begin(trueMs, 0, false);
+        run(0);
+        if (!newLeader) {
+            p.featureLevel++;
+            p.leader.time().step(-8 * HOUR, p.now);
+        }
+        assertThat(p.machine.timeline().toClock(p.now)).isEqualTo(trueMs);
+        List<Long> starts = new ArrayList<>();
+        for (long ms : List.of(40 * MINUTE - 1, 1L, 20 * MINUTE - 1, 1L)) {
+            run(ms);
+            starts.add(p.machine.logStartOffset());
+        }
+        assertThat(starts).containsExactly(0L, 1L, 1L, 2L);
+        assertTimersFireIn(1, 23 * HOUR);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {8 * HOUR, -8 * HOUR})
+    void timersFromUnderAWrongClockAreOnTimeOnceItIsCorrected(long wrongMs) {
+        restart(wrongMs);
+        send(message(trueMs + wrongMs + 10 * HOUR).withDelays(List.of(10 * HOUR)));
+        send(message(trueMs + 10 * HOUR));
+        run(HOUR);
+        step(0);
+        assertTimersFireIn(2, 9 * HOUR);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {YEAR, 8 * HOUR, -8 * HOUR})
+    void timersOutlastAStartWithAWrongDateEvenIfProposalsFail(long wrongMs) {
+        restart(0);
+        for (int i = 0; i < 1_100; i++) {
+            send(message(trueMs + 10 * HOUR).withDelays(List.of(i % 2 * 10 * HOUR)));
+        }
+        restart(wrongMs);
+        run(HOUR);
+        step(0);
+        p.leader.fireTimers(p.now);
+        p.poll().forEach(entry -> p.leader.failed(entry, true));
+        p.machine.tellSettled();
+        assertTimersFireIn(1_100, 9 * HOUR);
+    }
+
+    @Test
+    void aDeliveryTimeFollowsAStepThatOutlastsTheGracePeriod() {
+        restart(0);
+        send(message(trueMs + 10 * HOUR));
+        run(1);
+        step(20 * HOUR);
+        assertTimersFireIn(1, GRACE);
+    }
+
+    @Test
+    void aTimerThatCameDueInAnOutageFiresAtOnce() {
+        restart(0);
+        send(message(trueMs + HOUR).withDelays(List.of(HOUR)));
+        trueMs += 2 * HOUR;
+        restart(0);
+        assertThat(p.machine.endOffset()).isEqualTo(1);
+        p.refused(
+                p.leader.decideProduce(message(trueMs).withDelays(List.of(Long.MAX_VALUE)), p.now),
+                ErrorCode.DELIVERY_TIME_TOO_FAR);
+    }
+
+    @Test
+    void moreJumpsThanAreRememberedAgeNothing() {
+        restart(0);
+        p.produce(1);
+        for (int i = 1; i <= 2 * Timeline.MAX_JUMPS; i++) {
+            restart(YEAR * (1 + i % 2));
+            restart(0);
+            run(MINUTE);
+        }
+        assertThat(p.machine.logStartOffset()).isZero();
+        run(HOUR);
+        assertThat(p.machine.logStartOffset()).isEqualTo(1);
+    }
+
+    private void storeOneOfEach() {
+        long offset = p.produce(1);
+        long lease = p.receive(1).leases().get(0).leaseId();
+        p.committed(p.leader.decideChangeInvisible(
+                ChangeInvisibleRequest.newBuilder()
+                        .setGroup(TestPartition.GROUP)
+                        .setFailed(true)
+                        .setReject(true)
+                        .addRuns(TestPartition.run(offset, 1, lease))
+                        .build(),
+                p.now));
+        send(TestBatches.with(List.of(TestBatches.ttl(HOUR))));
+        isRepeat();
+        p.committed(p.leader.decideHalf(
+                TestBatches.half(1),
+                TransactionTerms.newBuilder()
+                        .setProducerGroup("shop")
+                        .setTimeoutMs(HOUR)
+                        .build(),
+                p.now));
+        p.committed(p.leader.decideSettleClaim(
+                SettleClaimRequest.newBuilder()
+                        .setGroup("g")
+                        .setKey("k")
+                        .setToken(claim().token())
+                        .setAction(ClaimAction.CLAIM_SUCCEED)
+                        .setDurationMs((int) HOUR)
+                        .build(),
+                p.now));
+    }
+
+    private List<Boolean> kept() {
+        return List.of(
+                p.machine.retainedBytes() > 0,
+                p.machine.deadLetters().held() > 0,
+                p.machine.waiting().openTransactions() > 0);
+    }
+
+    private void assertAllKept() {
+        assertThat(kept()).containsExactly(true, true, true);
+        assertThat(isRepeat()).isTrue();
+        assertThat(claim().verdict()).isEqualTo(ClaimRules.Verdict.SUCCEEDED);
+        assertThat(expiredByTimeToLive()).isZero();
+    }
+
+    private void assertAllExpireIn(long ms) {
+        run(ms - 1);
+        assertAllKept();
+        p.now++;
+        trueMs++;
+        assertThat(expiredByTimeToLive()).isEqualTo(1);
+        run(0);
+        assertThat(kept()).containsExactly(false, false, false);
+        assertThat(isRepeat()).isFalse();
+        assertThat(claim().verdict()).isEqualTo(ClaimRules.Verdict.TAKEN);
+    }
+
+    private void assertTimersFireIn(int count, long ms) {
+        run(ms - 1);
+        assertThat(p.machine.waiting().pendingTimers()).isEqualTo(count);
+        run(1);
+        assertThat(p.machine.waiting().pendingTimers()).isZero();
+    }
+
+    private long expiredByTimeToLive() {
+        long delivered = p
+                .committed(p.leader.decideReceive(
+                        p.receiveRequest(10).setGroup("g" + p.index).build(), p.now))
+                .leases()
+                .stream()
+                .mapToLong(run -> run.count())
+                .sum();
+        return p.machine.endOffset() - p.machine.logStartOffset() - delivered;
+    }
+
+    private boolean isRepeat() {
+        return p.committed(p.leader.decideProduce(TestBatches.keyed(BatchHeader.NO_PRODUCER, 0, "k"), HOUR, p.now))
+                .duplicate();
+    }
+
+    private ClaimAnswer claim() {
+        return p.committed(p.leader.decideClaim(
+                ClaimRequest.newBuilder()
+                        .setGroup("g")
+                        .setKey("k")
+                        .setOwner(1)
+                        .setLeaseMs(1_000)
+                        .build(),
+                p.now));
+    }
+
+    /** From a producer whose clock is right. */
+    private CheckedBatch message(long deliverAtMs) {
+        RecordBatchBuilder builder = new RecordBatchBuilder(ByteBufAllocator.DEFAULT, 64);
+        builder.append(new MessageRecord(
+                0,
+                trueMs,
+                new byte[1],
+                null,
+                List.of(),
+                null,
+                null,
+                Map.of(),
+                0,
+                null,
+                deliverAtMs,
+                0,
+                0,
+                null,
+                0,
+                MessageRecord.UNSET));
+        ByteBuf built = builder.build(BatchHeader.CODEC_NONE);
+        ByteBuffer bytes = ByteBuffer.wrap(ByteBufUtil.getBytes(built));
+        built.release();
+        return CheckedBatch.check(bytes, 1 << 20);
+    }
+
+    private void send(CheckedBatch batch) {
+        p.committed(p.leader.decideProduce(batch, p.now));
+    }
+
+    private void restart(long newErrorMs) {
+        errorMs = newErrorMs;
+        p.reload();
+        p.leaderChange();
+        p.now = p.leader.time().begin(trueMs + errorMs, p.now - p.machine.groupTimeMs(), true);
+        run(0);
+    }
+
+    private void step(long newErrorMs) {
+        p.leader.time().step(newErrorMs - errorMs, p.now);
+        errorMs = newErrorMs;
+    }
+
+    /** Lets time pass, and runs the leader's periodic checks. */
+    private void run(long ms) {
+        trueMs += ms;
+        p.now += ms;
+        p.leader.time().countGrace(GRACE, p.now);
+        do {
+            p.leader.fireTimers(p.now);
+            p.commitAll();
+        } while (p.leader.nextTimerMs() <= p.now);
+        p.committed(p.leader.decideExpired(p.now));
+        p.committed(p.leader.decideTrim(RETENTION, p.now));
+        p.committed(p.leader.decideForgetGroups(p.now));
+        p.committed(p.leader.keyExpiry().decide(HOUR, p.now));
+        p.leader.decideOverdue(p.now);
+        p.commitAll();
+    }
+}

@@ -1,0 +1,50 @@
+package io.raftmq.broker.replica.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.LedPartition;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class ClockTimesTest {
+    private final Set<Descriptor> seen = new HashSet<>();
+    private final Set<String> unconverted = new TreeSet<>();
+
+    /** A new field in milliseconds belongs either in {@link ClockTimes} or, if it is no point in group time, here. */
+    @Test
+    void everyTimeInALeadersResponsesIsConverted() throws Exception {
+        visit(LedPartition.getDescriptor());
+        for (ApiKey<?, ?> api : ApiKey.values()) {
+            if (api.isForPartitionLeader()) {
+                visit(api.response().parseFrom(new byte[0]).getDescriptorForType());
+            }
+        }
+        assertThat(unconverted)
+                .isSubsetOf(
+                        "BackupPartitionResponse.time_ms", // a restore needs it in group time
+                        "ClaimResponse.left_ms",
+                        "CurrentInfo.age_ms",
+                        "DescribePartitionResponse.upload_lag_ms",
+                        "TraceMessageResponse.level_delays_ms",
+                        "TrimPartitionResponse.retries_ms");
+    }
+
+    private void visit(Descriptor type) {
+        if (seen.add(type)) {
+            for (FieldDescriptor field : type.getFields()) {
+                if (field.getType() == FieldDescriptor.Type.MESSAGE) {
+                    visit(field.getMessageType());
+                } else if (field.getType() == FieldDescriptor.Type.INT64
+                        && field.getName().endsWith("_ms")
+                        && !ClockTimes.isTime(field)) {
+                    unconverted.add(type.getName() + "." + field.getName());
+                }
+            }
+        }
+    }
+}

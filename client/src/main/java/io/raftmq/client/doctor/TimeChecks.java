@@ -1,0 +1,72 @@
+package io.raftmq.client.doctor;
+
+import static io.raftmq.client.Diagnosis.Severity.WARNING;
+import static io.raftmq.client.doctor.Findings.see;
+
+import io.raftmq.client.wire.proto.NodeReport;
+import io.raftmq.client.wire.proto.SuspendedExpiry;
+import io.raftmq.client.wire.text.Counts;
+import io.raftmq.client.wire.text.Durations;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/** Reports what a jump in time has left behind. */
+final class TimeChecks {
+    private TimeChecks() {}
+
+    static void run(List<NodeReport> reports, Findings findings) {
+        List<SuspendedExpiry> topics = reports.stream()
+                .flatMap(report -> report.getSuspendedExpiryList().stream())
+                .toList();
+        if (!topics.isEmpty()) {
+            long leftMs =
+                    topics.stream().mapToLong(SuspendedExpiry::getLeftMs).min().orElseThrow();
+            findings.add(
+                    WARNING,
+                    "expiry-suspended",
+                    "after a jump in time or an outage, at least "
+                            + Counts.of(
+                                    sum(topics, SuspendedExpiry::getMessages),
+                                    "unconsumed message",
+                                    "unconsumed messages")
+                            + ", "
+                            + Counts.of(sum(topics, SuspendedExpiry::getDeadLetters), "dead letter", "dead letters")
+                            + " and "
+                            + Counts.of(
+                                    sum(topics, SuspendedExpiry::getTransactions),
+                                    "open transaction",
+                                    "open transactions")
+                            + " will expire in " + seconds(leftMs) + ": "
+                            + Findings.some(topics.stream()
+                                    .map(SuspendedExpiry::getTopic)
+                                    .distinct()
+                                    .toList()),
+                    "If the nodes' date is wrong, correct it. Otherwise start the consumers, or gain time with raftmq config set retention.grace-period=1d."
+                            + see("clocks"));
+        }
+        for (NodeReport report : reports) {
+            long errorMs = report.getPartitionClockErrorMs();
+            if (errorMs != 0) {
+                findings.add(
+                        WARNING,
+                        "partition-clock",
+                        report.getNodeId(),
+                        "leads a partition whose time is " + seconds(Math.abs(errorMs))
+                                + (errorMs > 0
+                                        ? " ahead of the clocks, so delays end early"
+                                        : " behind the clocks, so delays end late"),
+                        "Check the clocks, and finish the upgrade: from feature level 5, partitions follow a corrected clock at once."
+                                + see("clocks"));
+            }
+        }
+    }
+
+    private static long sum(List<SuspendedExpiry> topics, ToLongFunction<SuspendedExpiry> count) {
+        return topics.stream().mapToLong(count).sum();
+    }
+
+    private static String seconds(long ms) {
+        return Durations.format(Duration.ofSeconds(ms / 1_000));
+    }
+}
