@@ -94,9 +94,9 @@ final class ClientHandlers {
 
     private static CompletableFuture<?> producer(Rpc stream, Settings settings) {
         Client client = stream.client();
-        settings.getPublishing()
-                .getTopicsList()
-                .forEach(topic -> Publisher.of(client).declare(Names.topic(topic)));
+        RoutedTopics.of(client).markProducer();
+        Publisher publisher = Publisher.of(client);
+        settings.getPublishing().getTopicsList().forEach(topic -> publisher.declare(Names.topic(topic)));
 
         stream.write(ClientSettings.ofProducer(
                 settings, client.server().node().config().net().maxFrameBytes()));

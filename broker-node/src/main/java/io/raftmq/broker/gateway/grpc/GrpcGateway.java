@@ -48,13 +48,13 @@ public final class GrpcGateway implements Gateway {
         nodes = new GrpcNodes(node, peers, () -> address);
         RouteHandlers.register(methods, nodes);
         ClientHandlers.register(methods);
-        SendHandlers.register(methods, node);
+        SendHandlers.register(methods, node, nodes.sends());
         ConsumeHandlers.register(methods);
         for (String pull : List.of("PullMessage", "UpdateOffset", "GetOffset", "QueryOffset")) {
             methods.notImplemented(pull, "RaftMQ serves no gRPC pull consumers; use a push or simple consumer");
         }
         methods.notImplemented("SyncLiteSubscription", "RaftMQ has no lite topics; use message groups");
-        checks = new TransactionChecks(context, due);
+        checks = new TransactionChecks(context, peers, due);
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.ReceiveMessageRequest;
 import io.raftmq.broker.gateway.grpc.proto.Resource;
-import io.raftmq.broker.gateway.grpc.route.Rotations;
+import io.raftmq.broker.gateway.grpc.route.RouteHandlers;
 import java.util.Map;
 
 /**
@@ -65,7 +65,7 @@ record ReceiveTerms(
                 group,
                 Names.filter(request.getFilterExpression(), featureLevel),
                 push,
-                push ? Math.floorMod(request.getMessageQueue().getId(), Rotations.MAX_ADDRESSES) : 0,
+                push ? Math.floorMod(request.getMessageQueue().getId(), RouteHandlers.MAX_ADDRESSES) : 0,
                 Math.min(MAX_BATCH, request.getBatchSize()),
                 push ? 0 : invisibleMs(ProtoTimes.millis(request.getInvisibleDuration()), MIN_INVISIBLE_MS),
                 Math.max(0, Math.min(Math.min(waitMs, MAX_WAIT_MS), deadlineMs - MARGIN_MS)),

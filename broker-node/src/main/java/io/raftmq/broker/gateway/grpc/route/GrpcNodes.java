@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.proto.Address;
+import io.raftmq.broker.gateway.grpc.route.AddressSets.State;
 import io.raftmq.broker.net.Serving;
 import io.raftmq.client.wire.proto.GatewayGrpcStatus;
 import io.raftmq.client.wire.proto.GatewayRequest;
@@ -31,6 +32,7 @@ public final class GrpcNodes implements AutoCloseable {
     private final GatewayPeers peers;
     private final Map<Integer, GatewayGrpcStatus> gateways = new ConcurrentHashMap<>();
     private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
+    private final SendKinds sends = new SendKinds();
     private volatile boolean closed;
 
     /** @param address this node's, as host:port */
@@ -41,7 +43,7 @@ public final class GrpcNodes implements AutoCloseable {
         peers.register(
                 REQUEST.getKindCase(),
                 request -> CompletableFuture.completedFuture(GatewayResponse.newBuilder()
-                        .setGrpcStatus(GatewayGrpcStatus.newBuilder()
+                        .setGrpcStatus(sends.addTo(GatewayGrpcStatus.newBuilder())
                                 .setAddress(address.get())
                                 .setServing(!serving.isLeaving() && !serving.isCutOff()))
                         .build()));
@@ -51,15 +53,29 @@ public final class GrpcNodes implements AutoCloseable {
         poll(node.loops().next());
     }
 
-    /** False for an address that no node advertises, such as a load balancer's. */
-    boolean isDown(Address address) {
+    public SendKinds sends() {
+        return sends;
+    }
+
+    State stateOf(Address address) {
+        if (isOnStandby(address)) {
+            return State.STANDBY;
+        }
         String text = address.getHost() + ":" + address.getPort();
-        return gateways.values().stream()
-                .anyMatch(each -> !each.getServing() && each.getAddress().equalsIgnoreCase(text));
+        State state = State.UNKNOWN;
+        for (var gateway : gateways.entrySet()) {
+            if (gateway.getValue().getAddress().equalsIgnoreCase(text)) {
+                if (gateway.getValue().getServing()) {
+                    return gateway.getKey() == node.config().nodeId() ? State.HERE : State.UP;
+                }
+                state = State.DOWN; // unless another node has taken over the address
+            }
+        }
+        return state;
     }
 
     /** Whether only standby nodes have that address. A node that has never responded is known only by its host. */
-    boolean isOnStandby(Address address) {
+    private boolean isOnStandby(Address address) {
         MetadataImage image = node.api().image();
         List<Node> there = image.nodes().values().stream()
                 .filter(each -> {
@@ -89,6 +105,9 @@ public final class GrpcNodes implements AutoCloseable {
                 .whenComplete((response, thrown) -> {
                     if (thrown == null) {
                         gateways.put(id, response.getGrpcStatus());
+                        sends.merge(
+                                response.getGrpcStatus(),
+                                uid -> node.api().image().topic(uid).isPresent());
                     } else {
                         gateways.computeIfPresent(
                                 id,

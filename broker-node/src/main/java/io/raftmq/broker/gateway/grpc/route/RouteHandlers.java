@@ -23,15 +23,21 @@ import io.raftmq.broker.gateway.grpc.session.RefusalReports;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.record.FeatureLevel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * QueryRoute and QueryAssignment. Any node serves any partition, so a queue names the addresses that the client itself was given.
- * Each queue lists them in another rotation, which spreads the load and lets a client fail over without a new route.
+ * Queues name different {@link AddressSets}, which spreads the load and lets a client fail over without a new route.
  */
 public final class RouteHandlers {
+    public static final int MAX_ADDRESSES = 64;
+
     private static final int MAX_HOST_CHARS = 255;
+    /** Concurrent receives. A node of 0.2.0 also needs them all: there queue n has only the partitions n, n + 8 and so on. */
+    private static final int MAX_RECEIVES = 8;
     /** Clients do not check these, and older ones fail on a type that they do not know. */
     private static final List<MessageType> TYPES =
             List.of(MessageType.NORMAL, MessageType.FIFO, MessageType.DELAY, MessageType.TRANSACTION);
@@ -50,28 +56,49 @@ public final class RouteHandlers {
 
     private CompletableFuture<QueryRouteResponse> route(Rpc rpc, QueryRouteRequest request) {
         String topic = Names.topic(request.getTopic());
-        Rotations rotations = rotations(request.getEndpoints());
+        AddressSets sets = addressSets(rpc.client(), request.getEndpoints());
         return Topics.requireVisible(rpc.client(), topic)
                 .thenCompose(visible -> RoutedTopics.of(rpc.client()).add(topic))
-                .thenApply(added -> {
-                    QueryRouteResponse.Builder route =
-                            QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
-                    List<Integer> queues = rotations.forSends();
-                    for (int id = 0; id < queues.size(); id++) {
-                        route.addMessageQueues(
-                                queue(request.getTopic(), id, request.getEndpoints(), rotations.order(queues.get(id))));
-                    }
-                    if (!queues.contains(0)) {
-                        // Clients send their settings only to the endpoints of routes, and RoutedTopics needs them on
-                        // this one.
-                        route.addMessageQueues(
-                                queue(request.getTopic(), queues.size(), request.getEndpoints(), rotations.order(0))
-                                        .setPermission(Permission.READ));
-                    }
-                    route.addAllMessageQueues(
-                            SpareEndpoints.queues(rpc.client(), request.getTopic(), request.getEndpoints()));
-                    return route.build();
-                });
+                .thenApply(added -> QueryRouteResponse.newBuilder()
+                        .setStatus(Statuses.OK)
+                        .addAllMessageQueues(routeQueues(rpc.client(), request, sets))
+                        .addAllMessageQueues(
+                                SpareEndpoints.queues(rpc.client(), request.getTopic(), request.getEndpoints()))
+                        .build());
+    }
+
+    /**
+     * FIFO sends and simple consumers leave a frozen node only with the next route, so they must avoid the node that serves it.
+     * Other sends retry on another queue, and need all sets to be sure of another node.
+     */
+    private List<MessageQueue> routeQueues(Client client, QueryRouteRequest request, AddressSets sets) {
+        boolean unordered = client.image()
+                .topic(Names.topic(request.getTopic()))
+                .filter(topic -> nodes.sends().isOnlyUnordered(topic.uid()))
+                .isPresent();
+        List<List<Integer>> readable = sets.elsewhere();
+        List<List<Integer>> writable = unordered ? sets.live() : readable;
+        List<List<Integer>> listed = new ArrayList<>();
+        while (listed.size() < AddressSets.COUNT) {
+            listed.addAll(writable);
+        }
+        // Clients send their settings only to the sets of routes. Assignments and RoutedTopics need them on these too.
+        if (!client.sendsToEveryQueue() || !RoutedTopics.of(client).isProducer()) {
+            Stream.concat(sets.live().stream(), Stream.of(sets.own()))
+                    .distinct()
+                    .filter(set -> !writable.contains(set))
+                    .forEach(listed::add);
+        }
+        List<MessageQueue> queues = new ArrayList<>();
+        for (List<Integer> set : listed) {
+            Permission permission = readable.contains(set)
+                    ? Permission.READ_WRITE
+                    : writable.contains(set) ? Permission.WRITE : Permission.NONE;
+            queues.add(queue(request.getTopic(), queues.size(), request.getEndpoints(), set)
+                    .setPermission(permission)
+                    .build());
+        }
+        return queues;
     }
 
     /**
@@ -82,7 +109,7 @@ public final class RouteHandlers {
         Client client = rpc.client();
         String topic = Names.topic(request.getTopic());
         String group = Names.group(request.getGroup());
-        Rotations rotations = rotations(request.getEndpoints());
+        AddressSets sets = addressSets(rpc.client(), request.getEndpoints());
         return client.requireGroup(group)
                 .thenCompose(allowed -> Topics.requireReceive(client, topic))
                 .whenComplete((allowed, thrown) -> {
@@ -97,41 +124,35 @@ public final class RouteHandlers {
                             .orElse(client.image().settings().defaultPartitions());
                     QueryAssignmentResponse.Builder response =
                             QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
-                    List<Integer> queues = client.isPython()
-                                    && client.image().featureLevel() >= FeatureLevel.GRPC_FAILOVER
-                            ? rotations.forOneReceive(client.id().hashCode())
-                            : rotations.forReceives(partitions, client.id().hashCode());
-                    for (int id = 0; id < queues.size(); id++) {
+                    boolean oneQueue = client.isPython() && client.image().featureLevel() >= FeatureLevel.GRPC_FAILOVER;
+                    List<List<Integer>> used = oneQueue ? sets.live() : sets.stable();
+                    int queues = oneQueue ? 1 : Math.max(used.size(), Math.min(MAX_RECEIVES, partitions));
+                    for (int id = 0; id < queues; id++) {
                         response.addAssignments(Assignment.newBuilder()
                                 .setMessageQueue(queue(
-                                        request.getTopic(),
-                                        id,
-                                        request.getEndpoints(),
-                                        rotations.order(queues.get(id)))));
+                                        request.getTopic(), id, request.getEndpoints(), used.get(id % used.size()))));
                     }
                     return response.build();
                 });
     }
 
-    private Rotations rotations(Endpoints endpoints) {
+    private AddressSets addressSets(Client client, Endpoints endpoints) {
         int count = endpoints.getAddressesCount();
         if (count == 0
-                || count > Rotations.MAX_ADDRESSES
+                || count > MAX_ADDRESSES
                 || endpoints.getAddressesList().stream()
                         .anyMatch(address -> address.getSerializedSize() > 2 * MAX_HOST_CHARS)) {
             throw new StatusException(
                     Code.ILLEGAL_ACCESS_POINT,
-                    "the request's endpoints must have 1 to " + Rotations.MAX_ADDRESSES
-                            + " addresses, each a host and a port");
+                    "the request's endpoints must have 1 to " + MAX_ADDRESSES + " addresses, each a host and a port");
         }
-        return new Rotations(
-                count,
-                index -> nodes.isDown(endpoints.getAddresses(index)),
-                index -> nodes.isOnStandby(endpoints.getAddresses(index)));
+        return new AddressSets(
+                endpoints.getAddressesList().stream().map(nodes::stateOf).toList(),
+                client.id().hashCode());
     }
 
-    private static MessageQueue.Builder queue(Resource topic, int id, Endpoints endpoints, List<Integer> order) {
-        List<Address> addresses = order.stream().map(endpoints::getAddresses).toList();
+    private static MessageQueue.Builder queue(Resource topic, int id, Endpoints endpoints, List<Integer> set) {
+        List<Address> addresses = set.stream().map(endpoints::getAddresses).toList();
         return MessageQueue.newBuilder()
                 .setTopic(Names.echo(topic))
                 .setId(id)

@@ -22,6 +22,7 @@ public final class RoutedTopics implements Client.Role {
     private final Client client;
     private final Set<String> topics = new HashSet<>();
     private @Nullable LeaseConsumer consumer;
+    private boolean producer;
 
     private RoutedTopics(Client client) {
         this.client = client;
@@ -41,6 +42,15 @@ public final class RoutedTopics implements Client.Role {
         named.forEach(unnamed::remove);
         consumer = known;
         return FanOut.each(List.copyOf(unnamed), client.loop(), known::expect);
+    }
+
+    public void markProducer() {
+        producer = true;
+    }
+
+    /** False until its settings arrive, which follow its first route. */
+    boolean isProducer() {
+        return producer;
     }
 
     public Set<String> names() {

@@ -1,16 +1,24 @@
 package io.raftmq.broker.gateway.grpc.send;
 
 import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.broker.gateway.grpc.session.Rpc;
+import io.raftmq.client.wire.proto.GatewayProducer;
 import io.raftmq.meta.model.Topic;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** What the gateway keeps for a producer. Owned by the client's event loop. */
 public final class Publisher implements Client.Role {
+    /** How long a producer counts as answering checks: the longest pause between two rounds, and its request timeout. */
+    static final Duration ANSWER_TIME = Duration.ofSeconds(8);
+
     private static final int MAX_TOPICS = 1_000;
+    private static final AtomicLong CONNECTIONS = new AtomicLong();
 
     private final Client client;
     /** The topics about whose transactions it can be asked; true once it has sent a half message there. */
@@ -18,6 +26,9 @@ public final class Publisher implements Client.Role {
 
     /** By topic uid. */
     private final Map<Long, AtomicInteger> turns = new HashMap<>();
+
+    private final long connection = CONNECTIONS.incrementAndGet();
+    private long answeringUntilNanos = System.nanoTime();
 
     private Publisher(Client client) {
         this.client = client;
@@ -39,8 +50,31 @@ public final class Publisher implements Client.Role {
         topics.replace(topic, true);
     }
 
-    Map<String, Boolean> topics() {
-        return Map.copyOf(topics);
+    void sentChecks() {
+        answeringUntilNanos = System.nanoTime() + ANSWER_TIME.toNanos();
+    }
+
+    GatewayProducer describe() {
+        var image = client.image();
+        var user = client.user();
+        Rpc stream = client.telemetry();
+        int nodeId = client.node().config().nodeId();
+        GatewayProducer.Builder producer = GatewayProducer.newBuilder()
+                .setClientId(client.id())
+                .setUser(user == null ? "" : user.name())
+                .setNodeId(nodeId)
+                .setStandby(
+                        image.node(nodeId).filter(image.sites()::servesClients).isEmpty())
+                .setConnection(connection)
+                .setReady(stream != null && stream.isReady())
+                .setAnswering(System.nanoTime() - answeringUntilNanos < 0);
+        topics.forEach((name, sentHalf) -> image.topic(name).ifPresent(topic -> {
+            producer.addTopics(topic.uid());
+            if (sentHalf) {
+                producer.addHalfTopics(topic.uid());
+            }
+        }));
+        return producer.build();
     }
 
     /**

@@ -22,6 +22,7 @@ import io.raftmq.broker.gateway.grpc.proto.SendMessageRequest;
 import io.raftmq.broker.gateway.grpc.proto.SendMessageResponse;
 import io.raftmq.broker.gateway.grpc.proto.SendResultEntry;
 import io.raftmq.broker.gateway.grpc.proto.SystemProperties;
+import io.raftmq.broker.gateway.grpc.route.SendKinds;
 import io.raftmq.broker.gateway.grpc.route.Topics;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
@@ -49,11 +50,13 @@ final class SendHandler {
     private final MessageSender sender;
     private final IdempotentSender idempotent;
     private final SendSettings settings;
+    private final SendKinds kinds;
 
-    SendHandler(GatewayServices node, MessageSender sender, SendSettings settings) {
+    SendHandler(GatewayServices node, MessageSender sender, SendSettings settings, SendKinds kinds) {
         this.sender = sender;
         this.idempotent = new IdempotentSender(node, sender);
         this.settings = settings;
+        this.kinds = kinds;
     }
 
     CompletableFuture<SendMessageResponse> handle(Rpc rpc, SendMessageRequest request) {
@@ -143,6 +146,7 @@ final class SendHandler {
             Rpc rpc, Topic topic, List<MessageRecord> records, @Nullable TransactionTerms terms, int attempt) {
         Client client = rpc.client();
         MessageRecord first = records.get(0);
+        kinds.record(topic.uid(), first.messageGroup() != null);
         String key = first.messageGroup() != null
                 ? first.messageGroup()
                 : first.properties().get(MessageRecord.DEDUPE_KEY);

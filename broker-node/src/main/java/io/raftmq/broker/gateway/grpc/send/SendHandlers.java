@@ -17,6 +17,7 @@ import io.raftmq.broker.gateway.grpc.proto.RecallMessageResponse;
 import io.raftmq.broker.gateway.grpc.proto.SendMessageRequest;
 import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
 import io.raftmq.broker.gateway.grpc.proto.TransactionSource;
+import io.raftmq.broker.gateway.grpc.route.SendKinds;
 import io.raftmq.broker.gateway.grpc.route.Topics;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.broker.gateway.grpc.session.Methods;
@@ -37,10 +38,10 @@ import java.util.concurrent.CompletableFuture;
 public final class SendHandlers {
     private SendHandlers() {}
 
-    public static void register(Methods methods, GatewayServices node) {
+    public static void register(Methods methods, GatewayServices node, SendKinds kinds) {
         MessageSender sender = new MessageSender(node);
         SendSettings settings = SendSettings.of(node.config());
-        SendHandler sends = new SendHandler(node, sender, settings);
+        SendHandler sends = new SendHandler(node, sender, settings, kinds);
         methods.unary("SendMessage", SendMessageRequest.parser(), sends::handle);
         methods.unary("RecallMessage", RecallMessageRequest.parser(), SendHandlers::recall);
         methods.unary(

@@ -7,6 +7,7 @@ import io.raftmq.broker.config.SendSettings;
 import io.raftmq.broker.gateway.common.DueChecks;
 import io.raftmq.broker.gateway.common.FanOut;
 import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.StoredRecord;
 import io.raftmq.broker.gateway.common.TakenChecks;
 import io.raftmq.broker.gateway.grpc.codec.DeliveredMessages;
@@ -28,17 +29,19 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the producers that have a telemetry stream on this node about undecided transactions. Each round takes a topic's due checks
+ * Asks the producers whose {@link CheckStreams chosen stream} is on this node about undecided transactions. Each round takes a topic's due checks
  * once for each user. A producer without a checker stays silent, so those that have sent half messages are preferred, and the
  * others are asked only in every third round.
  */
@@ -53,18 +56,20 @@ public final class TransactionChecks implements AutoCloseable {
 
     private final ServerContext server;
     private final DueChecks dueChecks;
+    private final CheckStreams streams;
     private final EventLoop loop;
     private final long periodMs;
     private volatile boolean open = true;
     private int round;
 
-    private record Audience(String topic, @Nullable Principal user) {}
+    private record Audience(long topicUid, @Nullable Principal user) {}
 
     private record Candidate(Audience audience, Client client, boolean sentHalf) {}
 
-    public TransactionChecks(ServerContext server, DueChecks dueChecks) {
+    public TransactionChecks(ServerContext server, GatewayPeers peers, DueChecks dueChecks) {
         this.server = server;
         this.dueChecks = dueChecks;
+        this.streams = new CheckStreams(server, peers);
         this.loop = server.node().loops().next();
         SendSettings sends = SendSettings.of(server.node().config());
         long interval = Math.min(
@@ -89,28 +94,26 @@ public final class TransactionChecks implements AutoCloseable {
 
     private void runRound() {
         boolean unprovenToo = round++ % UNPROVEN_EVERY == 0;
-        var unused = Futures.all(server.clients().stream()
-                        .map(client -> CompletableFuture.supplyAsync(() -> candidates(client), client.loop()))
-                        .toList())
-                .thenComposeAsync(found -> checkAll(choose(found, unprovenToo)), loop)
+        var unused = streams.local()
+                .thenComposeAsync(local -> checkAll(local, unprovenToo), loop)
                 .whenComplete((done, thrown) -> start());
     }
 
-    private static List<Candidate> candidates(Client client) {
-        Publisher publisher = client.roleIfAny(Publisher.class);
-        Rpc stream = client.telemetry();
-        if (publisher == null || stream == null || !stream.isReady()) {
-            return List.of();
-        }
-        return publisher.topics().entrySet().stream()
-                .map(topic -> new Candidate(new Audience(topic.getKey(), client.user()), client, topic.getValue()))
-                .toList();
+    private static Stream<Candidate> candidates(CheckStreams.Local local) {
+        Client client = local.client();
+        Set<Long> sentHalf = Set.copyOf(local.producer().getHalfTopicsList());
+        return local.producer().getTopicsList().stream()
+                .distinct()
+                .map(uid -> new Candidate(new Audience(uid, client.user()), client, sentHalf.contains(uid)));
     }
 
     /** One producer for each topic and user, at random, so that one that ignores checks does not get them every time. */
-    private static List<Candidate> choose(List<List<Candidate>> found, boolean unprovenToo) {
+    private static List<Candidate> choose(List<CheckStreams.Local> found, boolean unprovenToo) {
         List<Candidate> all = new ArrayList<>();
-        found.forEach(all::addAll);
+        found.stream()
+                .filter(each -> each.producer().getReady())
+                .flatMap(TransactionChecks::candidates)
+                .forEach(all::add);
         Collections.shuffle(all);
         Map<Audience, Candidate> chosen = new HashMap<>();
         for (Candidate candidate : all) {
@@ -124,17 +127,31 @@ public final class TransactionChecks implements AutoCloseable {
         return List.copyOf(chosen.values());
     }
 
-    private CompletableFuture<List<List<Boolean>>> checkAll(List<Candidate> producers) {
-        return producers.isEmpty()
-                ? CompletableFuture.completedFuture(List.of())
-                : dueChecks
-                        .inCluster()
-                        .thenComposeAsync(due -> FanOut.each(producers, loop, each -> checkTopic(each, due)), loop);
+    private CompletableFuture<List<List<Boolean>>> checkAll(List<CheckStreams.Local> local, boolean unprovenToo) {
+        if (local.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return dueChecks
+                .inCluster()
+                .thenCompose(due -> isAnyDue(due)
+                        ? streams.choose(local)
+                                .thenComposeAsync(
+                                        chosen -> FanOut.each(
+                                                choose(chosen, unprovenToo), loop, each -> checkTopic(each, due)),
+                                        loop)
+                        : CompletableFuture.completedFuture(List.of()));
+    }
+
+    private boolean isAnyDue(Predicate<GroupId> due) {
+        return server.node().api().image().topics().values().stream()
+                .anyMatch(topic -> IntStream.range(0, topic.partitions())
+                        .mapToObj(topic::group)
+                        .anyMatch(due));
     }
 
     private CompletableFuture<List<Boolean>> checkTopic(Candidate producer, Predicate<GroupId> due) {
         Client client = producer.client;
-        Topic topic = client.image().topic(producer.audience.topic).orElse(null);
+        Topic topic = client.image().topic(producer.audience.topicUid).orElse(null);
         if (topic == null) {
             return CompletableFuture.completedFuture(List.of());
         }
@@ -188,6 +205,7 @@ public final class TransactionChecks implements AutoCloseable {
                     unsent.sending(commands.stream()
                             .mapToLong(TelemetryCommand::getSerializedSize)
                             .sum());
+                    Publisher.of(stream.client()).sentChecks();
                     commands.forEach(stream::write);
                     CompletableFuture<Boolean> read = new CompletableFuture<>();
                     awaitRead(stream, unsent, read, TIMEOUT.toMillis());

@@ -88,6 +88,11 @@ public final class Client implements LeaseClient {
                 || Stream.of("GO", "DOTNET", "HTTP", "NODE").anyMatch(software::startsWith);
     }
 
+    /** Whether its producer ignores the permissions of a route's queues. */
+    public boolean sendsToEveryQueue() {
+        return software.startsWith("GO") || software.startsWith("RUST");
+    }
+
     public boolean isJava() {
         return software.startsWith("JAVA");
     }
