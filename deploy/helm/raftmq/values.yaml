@@ -4,6 +4,8 @@
 replicas: 3
 # An upgrade that lowers replicas is refused unless this is the new number. Drain the nodes above it first.
 confirmScaleIn: 0
+# An upgrade that restarts the nodes is refused while one is not ready, unless this is the revision that the refusal names.
+confirmRollout: 0
 
 # For a standby site, install one release in each site. See docs/operations/standby-site.md.
 site:

@@ -4,7 +4,8 @@
 {{- end }}
 {{- include "raftmq.checkSite" . }}
 {{- $replicas := int .Values.replicas }}
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 | int }}
+{{- $current := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- $running := dig "spec" "replicas" 0 $current | int }}
 {{- if and (lt $replicas $running) (ne (int .Values.confirmScaleIn) $replicas) }}
 {{- fail (printf "%s has %d nodes and replicas is %d. Drain each node above %d with 'raftmq node drain N', then set confirmScaleIn=%d" $name $running $replicas (include "raftmq.lastId" . | int) $replicas) }}
 {{- end }}
@@ -12,9 +13,11 @@
 {{- if and .Values.confirmScaleIn (lt (int .Values.confirmScaleIn) $replicas) }}
 {{- fail (printf "confirmScaleIn is %d, but replicas is %d. Set confirmScaleIn=0 when you add nodes" (int .Values.confirmScaleIn) $replicas) }}
 {{- end }}
-{{- $secrets := include "raftmq.nodeSecrets" . | fromYaml }}
-{{- with (.Values.tier).existingSecret }}
-{{- $_ := set $secrets "tier-keys" . }}
+{{- /* With parallel pod management, Kubernetes replaces the highest pod even if a lower one is down. */}}
+{{- $checksum := include "raftmq.podTemplate" . | sha256sum }}
+{{- $ready := dig "status" "readyReplicas" 0 $current | int }}
+{{- if and (lt $ready $running) (ne $checksum (dig "metadata" "annotations" "checksum/pod" "" $current)) (ne (int .Values.confirmRollout) .Release.Revision) }}
+{{- fail (printf "this upgrade restarts the nodes of %s, but only %d of %d are ready, so it could cost the quorum. Wait for them, or set confirmRollout=%d if this upgrade is the repair" $name $ready $running .Release.Revision) }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -22,6 +25,8 @@ metadata:
   name: {{ $name }}
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "raftmq.labels" . | nindent 4 }}
+  annotations:
+    checksum/pod: {{ quote $checksum }}
 spec:
   serviceName: {{ $name }}-nodes
   replicas: {{ $replicas }}
@@ -32,7 +37,13 @@ spec:
   minReadySeconds: 10
   selector:
     matchLabels: {{- include "raftmq.nodeLabels" . | nindent 6 }}
-  template:
+  template: {{- include "raftmq.podTemplate" . }}
+{{- define "raftmq.podTemplate" }}
+{{- $name := include "raftmq.name" . }}
+{{- $secrets := include "raftmq.nodeSecrets" . | fromYaml }}
+{{- with (.Values.tier).existingSecret }}
+{{- $_ := set $secrets "tier-keys" . }}
+{{- end }}
     metadata:
       labels: {{- merge (include "raftmq.nodeLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
       annotations:
@@ -144,6 +155,7 @@ spec:
         - {name: tier, persistentVolumeClaim: {claimName: {{ quote . }}}}
         {{- end }}
         {{- include "raftmq.volumes" $secrets | nindent 8 }}
+{{- end }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

@@ -73,6 +73,31 @@ class HelmChartIT {
     }
 
     @Test
+    @Tag("release")
+    void aRolloutIsRefusedWhileAPodIsDown() throws Exception {
+        shell = controlPlane.namespace("rollout");
+        run("helm install raftmq deploy/helm/raftmq --set-string tls.raft.mode=off");
+        Shell.await(
+                "three pods",
+                () -> shell.attempt("kubectl get pod raftmq-1 raftmq-2 raftmq-3")
+                                .status()
+                        == 0);
+        for (int id = 1; id <= 3; id++) {
+            setReady(id, "True");
+        }
+        awaitReadyPods(3);
+        String change = UPGRADE + "--set podLabels.changed=";
+        run(change + "a --dry-run=server");
+
+        setReady(1, "False");
+        awaitReadyPods(2);
+        assertThat(shell.attempt(change + "a").errors()).contains("only 2 of 3 are ready", "confirmRollout=2");
+        run(UPGRADE + "--set replicas=4");
+        run(change + "a,confirmRollout=3");
+        assertThat(shell.attempt(change + "b").errors()).contains("confirmRollout=4");
+    }
+
+    @Test
     void theExamplesRenderAndContradictoryValuesAreRefused() throws Exception {
         shell = controlPlane.offline("examples");
         Path values = shell.directory().resolve("values.yaml");
@@ -264,10 +289,23 @@ class HelmChartIT {
         for (int id : ids) {
             LocalPods.Pod node = nodes.get(id);
             node.process().await("node " + id, () -> node.probe("readinessProbe") == 200);
-            shell.run(
-                    "kubectl patch pod raftmq-" + id + " --subresource=status -p "
-                            + "'{\"status\":{\"phase\":\"Running\",\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\"}]}}'");
+            setReady(id, "True");
         }
+    }
+
+    private void setReady(int id, String status) throws Exception {
+        shell.run("kubectl patch pod raftmq-" + id + " --subresource=status -p "
+                + "'{\"status\":{\"phase\":\"Running\",\"conditions\":[{\"type\":\"Ready\",\"status\":\"" + status
+                + "\"}]}}'");
+    }
+
+    private void awaitReadyPods(int count) throws Exception {
+        Shell.await(
+                count + " ready pods",
+                () -> shell.get("statefulset raftmq")
+                                .at("/status/readyReplicas")
+                                .asInt()
+                        == count);
     }
 
     private List<JsonNode> generatedSecrets() throws Exception {
