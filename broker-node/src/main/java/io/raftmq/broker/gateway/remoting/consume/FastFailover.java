@@ -18,8 +18,8 @@ import java.util.Set;
  * {@link Retakes}. Both rely on undocumented behavior of the client.
  */
 public final class FastFailover {
-    /** The release ordinals of 4.9.8 and 5.5.0. Add only a version that runs RouteRefreshTest and NodeKillTest. */
-    private static final Set<Integer> TESTED_VERSIONS = Set.of(409, 513);
+    /** The release ordinals of 4.9.8, 5.3.1, 5.3.2 and 5.5.0. Add only a version that runs RouteRefreshTest and NodeKillTest. */
+    private static final Set<Integer> TESTED_VERSIONS = Set.of(409, 475, 477, 513);
 
     private FastFailover() {}
 

@@ -29,7 +29,15 @@ class FastFailoverTest {
             GatewayStuckPull.newBuilder().setTopic("t").setSentMs(100_000).build());
 
     @ParameterizedTest
-    @CsvSource({"JAVA, 409, true", "JAVA, 513, true", "JAVA, 407, false", "JAVA, 515, false", "GO, 513, false"})
+    @CsvSource({
+        "JAVA, 409, true",
+        "JAVA, 475, true",
+        "JAVA, 477, true",
+        "JAVA, 513, true",
+        "JAVA, 407, false",
+        "JAVA, 515, false",
+        "GO, 513, false"
+    })
     void onlyTestedClientsTakePart(String language, int version, boolean tested) {
         assertThat(FastFailover.isTested(new Command(105, false, language, version, 0, 0, null, Map.of(), new byte[0])))
                 .isEqualTo(tested);
