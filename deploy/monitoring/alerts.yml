@@ -364,4 +364,4 @@ groups:
         annotations:
           summary: The certificate of the {{ $labels.port }} port of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
           description: >-
-            Replace its files. The client port reloads them; the Raft port needs a restart of the node.
+            Replace its files. The node reloads them, or logs why it cannot.

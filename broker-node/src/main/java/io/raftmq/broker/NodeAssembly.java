@@ -86,6 +86,7 @@ import io.raftmq.store.NotLeaderException;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.RaftStore;
+import io.raftmq.store.raft.RaftStoreOptions;
 import io.raftmq.store.threads.Periodic;
 import io.raftmq.store.transport.net.PeerLocations;
 import java.io.IOException;
@@ -194,17 +195,16 @@ final class NodeAssembly {
         ClosingOrder opened = closing.add(new ClosingOrder());
         AtomicReference<MetadataImage> latest = new AtomicReference<>(MetadataImage.EMPTY);
         CompletableFuture<PeerAddress> nameConfirmed = new CompletableFuture<>();
-        RaftStore store = opened.add(RaftStore.open(
-                Startup.storeOptions(
-                        config,
-                        directory.openStore(),
-                        directory.identity(),
-                        self,
-                        new PeerLocations(
-                                peer -> NodeMove.locate(peer, config, self, Objects.requireNonNull(latest.get())),
-                                nameConfirmed)),
-                network.loops(),
-                faults));
+        RaftStoreOptions options = Startup.storeOptions(
+                config,
+                directory.openStore(),
+                directory.identity(),
+                self,
+                new PeerLocations(
+                        peer -> NodeMove.locate(peer, config, self, Objects.requireNonNull(latest.get())),
+                        nameConfirmed));
+        RaftStore store = opened.add(RaftStore.open(options, network.loops(), faults));
+        RaftTlsReload.start(config.raftTls(), options.transport().connections().tls(), opened);
         store.toleratePauses(config.startupValues().number(Setting.RAFT_PAUSE_TOLERANCE));
         // Closed after the metadata service, whose listeners use it.
         ScheduledExecutorService timer = opened.add(
@@ -334,6 +334,7 @@ final class NodeAssembly {
                 pressure,
                 counters,
                 network.links(),
+                network.server().serving(),
                 tier)));
         stats.countConnections("native", () -> network.server().clients().size());
         return new Hosting(

@@ -107,6 +107,7 @@ class DoctorTest {
                     .containsKeys("node-1/statistics.txt", "missing.txt")
                     .doesNotContainKey("node-1/log.txt");
 
+            checkStops(cluster);
             cluster.stop(3);
             assertThat(awaitChecks("boss", "WARNING node-down", "WARNING metadata-quorum", "WARNING under-replicated")
                             .status())
@@ -203,6 +204,19 @@ class DoctorTest {
             assertThat(files.get(node + "threads.txt")).contains("\"diagnostics\" RUNNABLE");
             assertThat(files.get(node + "log.txt")).contains("audit: ALTER_USER", "login as");
         }
+    }
+
+    private void checkStops(TestCluster cluster) throws Exception {
+        List<String> check = List.of("node", "check-stop", "2");
+        assertThat(run("watcher", List.of("node", "check-stop", "2", "--wait", "1m")))
+                .isEqualTo(new Result(0, "node 2 may stop\n"));
+        assertThat(run("sender", check).status()).isEqualTo(1);
+
+        cluster.node(3).view().server().serving().leave();
+        Result refused = new Result(
+                5,
+                "node 2 must not stop now\n  no quorum would remain for the metadata, orders/0\n  node 3 is stopping\n");
+        Nodes.await("a refusal", () -> run("watcher", check).equals(refused));
     }
 
     private Result awaitChecks(String user, String... expected) throws Exception {

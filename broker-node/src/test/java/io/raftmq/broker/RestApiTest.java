@@ -554,6 +554,7 @@ class RestApiTest {
         assertThat(ok("GET /cluster").json().path("missingNodes")).isEmpty();
         refused(409, "INVALID_PLACEMENT", "POST /nodes/1/drain", "");
         ok("DELETE /nodes/1/drain");
+        assertThat(ok("GET /nodes/1/stop-check").text("/safe")).isEqualTo("false");
 
         ok("POST /users", "{'name': 'temp', 'password': 'a long passphrase', 'send': ['a', 'b']}");
         ok("PATCH /users/temp", "{'revokeSend': ['a'], 'observer': true}");

@@ -105,6 +105,14 @@ public interface Admin {
     }
 
     /**
+     * Checks whether the metadata and every partition of a node keep a quorum if it stops now. Asks every node directly, and
+     * reserves nothing. Needs an administrator or the observe grant.
+     */
+    default StopCheck checkStop(int nodeId) {
+        throw new UnsupportedOperationException("checkStop");
+    }
+
+    /**
      * As {@link #diagnose}, and also writes a ZIP archive for support, without secrets or message bodies. What cannot be
      * collected is listed in the archive. Leaves the stream open.
      */

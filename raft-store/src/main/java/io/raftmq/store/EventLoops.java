@@ -80,12 +80,17 @@ public final class EventLoops implements AutoCloseable {
 
     /** Returns a server bootstrap that spreads connections over the loops. */
     public ServerBootstrap listening() {
-        return new ServerBootstrap().group(loops).channel(serverChannelType());
+        return new ServerBootstrap()
+                .group(loops)
+                .channel(EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+                .handler(DescriptorReserve.CLIENT_PORTS);
     }
 
-    /** Returns the type of listening socket that these loops can serve. */
-    public Class<? extends ServerChannel> serverChannelType() {
-        return EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    /** Returns a listening socket that these loops can serve, for a library that has its own bootstrap. */
+    public ServerChannel newClientListener() {
+        ServerChannel listener = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+        listener.pipeline().addLast(DescriptorReserve.CLIENT_PORTS);
+        return listener;
     }
 
     /** As {@link #listening()}. An IPv4 address gets an IPv4 socket, so that 0.0.0.0 accepts no IPv6 connections. */
@@ -96,7 +101,7 @@ public final class EventLoops implements AutoCloseable {
         ChannelFactory<ServerChannel> sockets = () -> EPOLL
                 ? new EpollServerSocketChannel(SocketProtocolFamily.INET)
                 : new NioServerSocketChannel(SelectorProvider.provider(), SocketProtocolFamily.INET);
-        return new ServerBootstrap().group(loops).channelFactory(sockets);
+        return new ServerBootstrap().group(loops).channelFactory(sockets).handler(DescriptorReserve.CLIENT_PORTS);
     }
 
     /** Returns a client bootstrap on {@code loop}. Host names are resolved off the loops, for each connection. */

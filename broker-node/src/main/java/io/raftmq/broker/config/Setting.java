@@ -137,7 +137,7 @@ public enum Setting {
             "raft.tls.certificate",
             ValueKind.PATH,
             "",
-            "This node's certificate (PEM), read at startup. Any peer with a certificate signed by the"
+            "This node's certificate (PEM), reloaded when it changes. Any peer with a certificate signed by the"
                     + " cluster's CA is trusted as a node."),
     RAFT_TLS_KEY(
             "raft.tls.key", ValueKind.PATH, "", "The certificate's private key (PEM, not encrypted, or PKCS #12)."),
@@ -197,7 +197,7 @@ public enum Setting {
             16,
             100_000,
             "Open HTTP connections. At the limit, the one that has been idle or slow for longest is closed. Three"
-                    + " quarters may have an API or console request in flight."),
+                    + " quarters may have an API or console request in flight. Unless set, at most a quarter of the file descriptors."),
     HTTP_MAX_REQUEST("http.max-request", ValueKind.SIZE, "8MiB", 1 << 10, 256 << 20, "The largest HTTP request body."),
     ADVERTISED_HOST(
             "advertised.host",
@@ -303,7 +303,7 @@ public enum Setting {
             "rocketmq.fast-failover",
             ValueKind.BOOLEAN,
             "true",
-            "When a node fails, make the push consumers of Java clients 4.9.8 and 5.5.0 fetch a route and replace their stuck pulls. This relies on undocumented behavior of these clients."),
+            "When a node fails, make the push consumers of Java clients 4.9.8, 5.3.1, 5.3.2 and 5.5.0 fetch a route and replace their stuck pulls. This relies on undocumented behavior of these clients."),
     ROCKETMQ_MAX_PULL_MESSAGES(
             "rocketmq.max-pull-messages",
             ValueKind.INTEGER,
@@ -544,7 +544,7 @@ public enum Setting {
             "4096",
             1,
             1_000_000,
-            "Maximum number of open client connections. Unless set, a running node raises it to one per 64 KiB of heap, up to half of its file descriptors."),
+            "Maximum number of open client connections. Unless set, a running node raises it to one per 64 KiB of heap, and limits it to half of its file descriptors."),
     NET_MAX_CONNECTIONS_PER_ADDRESS(
             "net.max-connections-per-address",
             ValueKind.INTEGER,

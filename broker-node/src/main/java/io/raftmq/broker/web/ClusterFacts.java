@@ -3,9 +3,11 @@ package io.raftmq.broker.web;
 import io.raftmq.broker.monitor.stats.ClusterStats;
 import io.raftmq.broker.monitor.stats.NodeStats;
 import io.raftmq.client.Diagnosis;
+import io.raftmq.client.StopCheck;
 import io.raftmq.client.doctor.Checks;
 import io.raftmq.client.doctor.NodeFacts;
 import io.raftmq.client.doctor.SiteStatus;
+import io.raftmq.client.doctor.StopChecks;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.meta.model.RouteAnswers;
@@ -19,6 +21,10 @@ public final class ClusterFacts {
 
     public static Diagnosis diagnose(ClusterStats stats, int metaLeader) {
         return Checks.run(metadata(stats, metaLeader), facts(stats), stats.timeMs());
+    }
+
+    public static StopCheck checkStop(ClusterStats stats, int metaLeader, int nodeId) {
+        return StopChecks.run(metadata(stats, metaLeader), facts(stats), nodeId);
     }
 
     public static SiteStatus sites(ClusterStats stats) {

@@ -61,6 +61,7 @@ final class HttpVerbsTest {
             dlq show             = GET /groups/{group}/dead-letters/{id}
             dlq resend           = POST /groups/{group}/dead-letters/resend
             dlq delete           = DELETE /groups/{group}/dead-letters
+            node check-stop      = GET /nodes/{node}/stop-check
             node drain           = POST /nodes/{node}/drain
             node scrub           = POST /nodes/{node}/scrub
             node remove          = DELETE /nodes/{node}

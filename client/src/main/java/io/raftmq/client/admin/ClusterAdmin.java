@@ -31,6 +31,7 @@ import io.raftmq.client.RebalancePlan;
 import io.raftmq.client.ScrubStatus;
 import io.raftmq.client.SettingsChange;
 import io.raftmq.client.StartFrom;
+import io.raftmq.client.StopCheck;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
@@ -40,6 +41,7 @@ import io.raftmq.client.UserChange;
 import io.raftmq.client.audit.AuditCalls;
 import io.raftmq.client.audit.TopicAudit;
 import io.raftmq.client.consumer.OffsetCalls;
+import io.raftmq.client.doctor.StopChecks;
 import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
@@ -240,6 +242,13 @@ public final class ClusterAdmin implements Admin {
     @Override
     public Diagnosis diagnose() {
         return surveys.get().diagnose();
+    }
+
+    @Override
+    public StopCheck checkStop(int nodeId) {
+        ClusterSurvey survey = surveys.get();
+        survey.requirePermitted();
+        return StopChecks.run(survey.metadata(), survey.facts(), nodeId);
     }
 
     @Override

@@ -1,11 +1,15 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.StopCheck;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Units;
+import io.raftmq.client.ops.NodeOps;
 import io.raftmq.client.ops.json.NodeJson;
 import io.raftmq.client.ops.json.ResultJson;
 import io.raftmq.client.wire.text.Counts;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -15,19 +19,51 @@ import picocli.CommandLine.Parameters;
 /** Nodes that leave, and the check of a node's files. */
 @Command(
         name = "node",
-        description = "Drains, removes and scrubs nodes.",
+        description = "Drains, removes and scrubs nodes, and checks whether one may stop.",
         footer = {
             "",
             "Examples:",
+            "  raftmq node check-stop 2 --wait 5m",
             "  raftmq node drain 4",
             "  raftmq node remove 4",
             "  raftmq node scrub --rate 200MiB"
         })
 final class NodeCommand {
+    private static final int FEW_REPLICAS = 4;
+    private static final int MUST_NOT_STOP = 5;
+
     private final RootCommand root;
 
     NodeCommand(RootCommand root) {
         this.root = root;
+    }
+
+    @Command(
+            name = "check-stop",
+            description = {
+                "Checks whether the metadata and every partition keep a quorum if a node stops now.",
+                "Exit status: 0 yes, 4 all but those with fewer than three replicas, 5 no; 1 to 3 as for other commands."
+            })
+    int checkStop(
+            @Parameters(paramLabel = "NODE", description = "Node id") int node,
+            @Option(
+                            names = "--wait",
+                            paramLabel = "DURATION",
+                            description = "How long to wait for other nodes to recover")
+                    @Nullable
+                    Duration wait)
+            throws InterruptedException {
+        try (RaftMqClient client = root.connect()) {
+            StopCheck check = NodeOps.checkStop(client.admin(), node, wait == null ? Duration.ZERO : wait);
+            boolean blocked = !check.obstacles().isEmpty();
+            List<String> lines = new ArrayList<>();
+            lines.add("node " + node
+                    + (blocked ? " must not stop now" : check.safe() ? " may stop" : " cannot stop without an outage"));
+            lines.addAll(check.obstacles());
+            lines.addAll(check.warnings());
+            root.print(Shown.of(String.join("\n  ", lines), NodeJson.STOP_CHECK.json(check)));
+            return blocked ? MUST_NOT_STOP : check.safe() ? ExitCodes.OK : FEW_REPLICAS;
+        }
     }
 
     @Command(

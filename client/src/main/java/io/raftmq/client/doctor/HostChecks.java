@@ -78,8 +78,7 @@ public final class HostChecks {
                     node,
                     "has a TLS certificate that " + (expired ? "expired" : "expires") + " at "
                             + Instant.ofEpochMilli(report.getCertificateExpiryMs()),
-                    "Replace the certificate. The client port reloads its own; the Raft port needs a restart."
-                            + see("security"));
+                    "Replace the certificate. The node reloads it, or logs why it cannot." + see("security"));
         }
     }
 

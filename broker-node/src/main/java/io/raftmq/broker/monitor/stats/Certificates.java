@@ -2,6 +2,7 @@ package io.raftmq.broker.monitor.stats;
 
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.client.wire.tls.PemFile;
+import io.raftmq.client.wire.tls.Rehearsal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -11,12 +12,14 @@ import java.util.stream.LongStream;
 /** When the certificates of a node's ports expire: the first expiry in each chain; empty without TLS. Reads files. Thread-safe. */
 public final class Certificates {
     private final BrokerConfig.ClientTls client;
-    private final OptionalLong raftExpiryMs;
+    private final BrokerConfig.RaftTls raft;
+    private volatile OptionalLong raftExpiryMs;
     private volatile OptionalLong clientExpiryMs = OptionalLong.empty();
 
     Certificates(BrokerConfig config) {
         client = config.clientTls();
-        raftExpiryMs = read(config.raftTls().mode(), config.raftTls().certificate());
+        raft = config.raftTls();
+        raftExpiryMs = read(raft.mode(), raft.certificate());
     }
 
     /** The client port reloads its certificate, and keeps the previous one while the file is unreadable. */
@@ -28,13 +31,19 @@ public final class Certificates {
         return clientExpiryMs;
     }
 
-    /** The Raft port reads its certificate only at startup. */
+    /** The Raft port reloads its certificate only if that passes a handshake. */
     public OptionalLong raftExpiryMs() {
+        OptionalLong current = read(raft.mode(), raft.certificate());
+        if (current.isPresent()
+                && !current.equals(raftExpiryMs)
+                && Rehearsal.of(raft.certificate(), raft.key(), raft.authority(), null, true) == null) {
+            raftExpiryMs = current;
+        }
         return raftExpiryMs;
     }
 
     OptionalLong firstExpiryMs() {
-        return LongStream.concat(clientExpiryMs().stream(), raftExpiryMs.stream())
+        return LongStream.concat(clientExpiryMs().stream(), raftExpiryMs().stream())
                 .min();
     }
 

@@ -139,6 +139,7 @@ final class NodeReporter {
         StoreStats store = node.store().stats();
         FileSystemSize size = FileSystemSize.of(node.config().dataDir().toFile());
         report.setDiskUsedPercent(node.disk().usedPercent())
+                .setStopping(node.serving().isLeaving())
                 .setDiskFull(node.disk().refusesSends())
                 .setDisk(node.pressure().state().toBuilder()
                         .addAllEarlyDeletions(node.counters().earlyDeletions().outsideLedgers()))

@@ -4,6 +4,7 @@ import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
+import io.raftmq.broker.net.Serving;
 import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.disk.DiskPressure;
 import io.raftmq.broker.replica.host.DiskWatch;
@@ -25,4 +26,5 @@ public record StatsSources(
         DiskPressure pressure,
         BrokerCounters counters,
         PeerLinks links,
+        Serving serving,
         TierStore tier) {}

@@ -3,6 +3,7 @@ package io.raftmq.broker.web.rest;
 import io.raftmq.broker.monitor.stats.ClusterStats;
 import io.raftmq.broker.web.ClusterFacts;
 import io.raftmq.client.ops.json.ClusterJson;
+import io.raftmq.client.ops.json.NodeJson;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -20,5 +21,12 @@ final class DiagnosisRoutes {
                         in -> ClusterFacts.diagnose(
                                 FigureRoutes.snapshot(stats),
                                 in.admin().describeCluster().metaLeader()));
+        api.observe("checkStop", "/nodes/{node}/stop-check", "Checks whether every quorum survives if a node stops now")
+                .returns(
+                        NodeJson.STOP_CHECK,
+                        in -> ClusterFacts.checkStop(
+                                FigureRoutes.snapshot(stats),
+                                in.admin().describeCluster().metaLeader(),
+                                in.node()));
     }
 }

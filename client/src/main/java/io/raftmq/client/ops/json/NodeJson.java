@@ -11,6 +11,7 @@ import io.raftmq.client.RebalancePlan;
 import io.raftmq.client.RebalancePlan.NodeLoad;
 import io.raftmq.client.ScrubStatus;
 import io.raftmq.client.SettingsChange;
+import io.raftmq.client.StopCheck;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -39,6 +40,12 @@ public final class NodeJson {
 
     public static final Shape<Drain> DRAIN =
             new Shape<Drain>().with("node", INT, Drain::node).with("partitionsLeft", INT, Drain::partitionsLeft);
+
+    public static final Shape<StopCheck> STOP_CHECK = new Shape<StopCheck>()
+            .with("node", INT, StopCheck::nodeId)
+            .with("safe", BOOL, StopCheck::safe)
+            .with("obstacles", TEXT.list(), StopCheck::obstacles)
+            .with("warnings", TEXT.list(), StopCheck::warnings);
 
     private static final Shape<ScrubStatus.Finding> FINDING = new Shape<ScrubStatus.Finding>("ScrubFinding")
             .with("description", TEXT, ScrubStatus.Finding::description)

@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
+import io.raftmq.store.DescriptorReserve;
 import io.raftmq.store.EventLoops;
 import java.io.IOException;
 import java.net.BindException;
@@ -63,6 +64,7 @@ public final class NodeNetwork implements AutoCloseable {
     public void listen(InetSocketAddress bindTo) throws IOException {
         ServerBootstrap bootstrap = eventLoops
                 .listening(bindTo)
+                .handler(DescriptorReserve.RAFT_PORT)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, 256)
                 .childOption(ChannelOption.TCP_NODELAY, true)

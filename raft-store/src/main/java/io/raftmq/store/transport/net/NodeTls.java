@@ -45,8 +45,8 @@ public final class NodeTls {
     private static final int GOODBYE_MILLIS = 100;
 
     private final Mode mode;
-    private final @Nullable SslContext taken;
-    private final @Nullable SslContext made;
+    private volatile @Nullable SslContext taken;
+    private volatile @Nullable SslContext made;
 
     private NodeTls(Mode mode, @Nullable SslContext taken, @Nullable SslContext made) {
         this.mode = mode;
@@ -97,6 +97,15 @@ public final class NodeTls {
         SslContextBuilder made =
                 SslContextBuilder.forClient().keyManager(key, chain).endpointIdentificationAlgorithm(null);
         return new NodeTls(mode, build(taken.trustManager(authorities)), build(made.trustManager(authorities)));
+    }
+
+    /** New connections use the certificates of {@code renewed}; open ones stay. Thread-safe. */
+    public void renew(NodeTls renewed) {
+        if (renewed.mode != mode) {
+            throw new IllegalArgumentException("the TLS mode cannot change from " + mode + " to " + renewed.mode);
+        }
+        taken = renewed.taken;
+        made = renewed.made;
     }
 
     private static SslContext build(SslContextBuilder builder) throws SSLException {

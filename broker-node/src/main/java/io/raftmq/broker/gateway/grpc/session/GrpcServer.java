@@ -31,7 +31,7 @@ public final class GrpcServer implements AutoCloseable {
         BrokerConfig config = context.node().config();
         EventLoops loops = context.node().loops();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(config.listenHost(), port))
-                .channelType(loops.serverChannelType())
+                .channelFactory(loops::newClientListener)
                 .bossEventLoopGroup(loops.next())
                 .workerEventLoopGroup(loops.next().parent())
                 .directExecutor()
