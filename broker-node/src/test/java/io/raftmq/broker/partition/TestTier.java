@@ -71,7 +71,19 @@ public final class TestTier {
             case 1 -> tier.decideFreeLocal(random.nextLong(2 * p.index + 1), p.now);
             case 2 -> tier.decideMarkDead(p.now);
             case 3 -> tier.decideRemoveDeleted(random.nextLong(2 * p.index + 1), p.now);
-            case 4 -> carry(tier.planArchiveCarry(p.now));
+            case 4 -> {
+                carry(tier.planArchiveCarry(p.now));
+                for (Chunk oldest : p.machine.archive().liveChunks(0, 1)) {
+                    Chunk rebuilt = new Chunk(
+                            oldest.firstIndex(),
+                            oldest.lastIndex(),
+                            oldest.lastTerm(),
+                            oldest.size(),
+                            "%064x".formatted(p.index),
+                            ORIGIN);
+                    tier.decideReplace(oldest, rebuilt, List.of(oldest.entries()), p.now);
+                }
+            }
             case 5, 6 -> carry(p.leader.planCarry(p.machine.queueRaftIndex(), 1L << 40, true, p.now));
             default -> {
                 if (first <= p.index) {
