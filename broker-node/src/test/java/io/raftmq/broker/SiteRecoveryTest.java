@@ -15,6 +15,7 @@ import io.raftmq.client.TopicSettings;
 import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
+import io.raftmq.client.cli.RaftMqCli;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
@@ -77,8 +78,21 @@ final class SiteRecoveryTest {
             awaitApplied(sites, 2);
             cluster.stop(1);
 
-            assertThat(Orders.command(cluster.node(2), 0, "site promote b --confirm"))
-                    .containsPattern("orders +0 +uncertain +2 +6 ");
+            // Stands for a node of site a that only the command reaches.
+            try (TestCluster behindTheLink = new TestCluster(dir.resolve("reached"), 1, Map.of("node.site", "a"))) {
+                String promote = "site promote b --confirm -b 127.0.0.1:"
+                        + cluster.node(2).clientPort() + "," + behindTheLink.bootstrap();
+                ByteArrayOutputStream out = new ByteArrayOutputStream();
+                assertThat(RaftMqCli.run(out, out, promote.split(" ")))
+                        .as("%s", out)
+                        .isOne();
+                assertThat(RaftMqCli.run(out, out, (promote + " --allow-reachable").split(" ")))
+                        .as("%s", out)
+                        .isZero();
+                assertThat(out.toString(UTF_8))
+                        .containsSubsequence("checked by this command", "warning: the other site still answers")
+                        .containsPattern("orders +0 +uncertain +2 +6 ");
+            }
             assertContinuesAt(2, "orders", 7);
         }
     }
@@ -146,6 +160,9 @@ final class SiteRecoveryTest {
             try (Orders orders = Orders.at(cluster.node(2))) {
                 orders.send("partial", 5, 6);
                 assertThat(orders.receive("partial", 4)).containsExactlyInAnyOrder(0, 1, 2, 5);
+                assertThat(Orders.command(cluster.node(2), 0, "site salvage --confirm --dir " + cluster.directory(1)))
+                        .contains("Sent 2 messages");
+                assertThat(orders.receive("partial", 2)).containsExactlyInAnyOrder(3, 4);
             }
         }
     }

@@ -38,11 +38,12 @@ class StandbyRunbookTest {
     @BeforeEach
     void readPage() throws Exception {
         Files.readAllLines(Path.of("../docs/operations/standby-site.md")).stream()
-                .filter(line -> line.matches(" {4,}(raftmq|deploy/cluster) .*"))
+                .filter(line -> line.matches(" {4,}(raftmq|deploy/cluster|for) .*"))
                 .map(line -> line.strip()
                         .replace("--standby 3", "--nodes 1 --standby 1 --base-port " + base)
                         .replace(" 1 2 3", " 1")
-                        .replace("/var/lib/raftmq", dir.resolve("cluster/n1").toString()))
+                        .replaceAll(" --dir sites/old[23]", "")
+                        .replace("sites/", dir.resolve("cluster") + "/"))
                 .forEach(page::add);
         environment = new HashMap<>(ClassPathJar.environment(dir.resolve("lib")));
         environment.put("RAFTMQ_JVM_OPTS", "-ea:io.raftmq... -XX:TieredStopAtLevel=1");
@@ -72,6 +73,7 @@ class StandbyRunbookTest {
 
         script("deploy/cluster kill 2");
         send("uncopied");
+        cli("raftmq produce orders --partition 0 --delay 1h timer").ok();
         script(page.remove());
         startStandbyAlone();
         assertThat(cli(page.remove()).ok()).containsPattern("orders +0 +uncertain");
@@ -82,13 +84,19 @@ class StandbyRunbookTest {
 
         JsonNode report = json(confirm).at("/partitions/0");
         assertThat(report.path("firstReusedOffset").asLong()).isEqualTo(2);
-        long uncertain = report.path("lastCertainOffset").asLong() + 1;
-        String dump = script(page.remove().replace("-offset 1200", "-offset " + uncertain));
-        Path missing = Files.write(
-                dir.resolve("missing.jsonl"),
-                dump.lines().filter(line -> line.contains("uncopied")).toList());
-        cli(page.remove().replace("missing.jsonl", missing.toString())).ok();
-        script(page.remove());
+        assertThat(new ProcessBuilder("bash", "-ec", page.remove()).start().waitFor())
+                .isZero();
+        assertThat(cli(page.remove()).ok()).contains("Found 1 message and 1 timer");
+        assertThat(cli(page.remove()).ok()).contains("Sent 1 message and 1 timer");
+        Path timer = Files.write(
+                dir.resolve("timer.jsonl"),
+                script(page.remove())
+                        .lines()
+                        .filter(line -> line.contains("deliverAt"))
+                        .toList());
+        cli("raftmq produce orders --from-json --file " + timer).ok();
+        assertThat(json("raftmq timer list orders").findValuesAsText("due")).hasSize(2);
+
         script(page.remove());
         awaitCopied();
         assertThat(json("raftmq site status").path("standbySite").asText()).isEqualTo("a");
@@ -116,7 +124,9 @@ class StandbyRunbookTest {
     private void awaitCopied() throws Exception {
         await(() -> {
             JsonNode status = json("raftmq site status");
-            return status.path("copied").asInt() == 2 && status.path("lagBytes").asLong(-1) == 0;
+            return status.path("copied").asInt() == status.path("partitions").size()
+                    && status.path("copied").asInt() >= 2
+                    && status.path("lagBytes").asLong(-1) == 0;
         });
     }
 

@@ -95,6 +95,7 @@ final class HttpVerbsTest {
             standalone  = starts a process
             recover     = works on stopped nodes
             site promote = restarts the node that would serve the request
+            site salvage = reads the files of stopped nodes
             dump        = reads the files of a stopped node
             backup      = streams between the cluster and a store that only the caller reaches
             restore     = reads from such a store

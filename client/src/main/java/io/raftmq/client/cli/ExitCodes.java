@@ -11,7 +11,7 @@ final class ExitCodes {
     static final int USAGE = 2;
     /** No node of the cluster could be reached, or none could answer in time. */
     static final int UNREACHABLE = 3;
-    /** A search stopped early, or skipped something. */
+    /** A search or a salvage stopped early, or skipped something. */
     static final int INCOMPLETE = 4;
     /** The reader of standard output has gone; shells report the same for a program that SIGPIPE ended. */
     static final int BROKEN_PIPE = 141;

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 /** The active and the standby site. */
 @Command(
         name = "site",
-        subcommands = PromoteCommand.class,
+        subcommands = {PromoteCommand.class, SalvageCommand.class},
         description = "Shows the standby site's lag, and changes which site is active.",
         footer = {"", "Examples:", "  raftmq site status", "  raftmq site switch b"})
 final class SiteCommand {

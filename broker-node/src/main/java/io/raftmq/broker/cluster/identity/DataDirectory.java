@@ -124,6 +124,11 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Reads the identity without locking or changing the directory. */
+    public static Identity identityOf(Path path) throws IOException, IdentityException {
+        return read(path.resolve(FILE));
+    }
+
     /** Whether a node has ever used the directory. */
     public static boolean exists(Path path) {
         return Files.exists(path.resolve(FILE));
@@ -134,17 +139,20 @@ public final class DataDirectory implements AutoCloseable {
         lock.close();
     }
 
-    private static Identity read(Path file, int nodeId) throws IOException, IdentityException {
+    private static Identity read(Path file) throws IOException, IdentityException {
         if (Files.size(file) > MAX_BYTES) {
             throw new IdentityException(
                     file + " is not an identity file: it is larger than " + MAX_BYTES + " bytes. " + Corruption.ADVICE);
         }
-        Identity identity;
         try {
-            identity = IdentityText.read(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+            return IdentityText.read(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
         } catch (IdentityException e) {
             throw new IdentityException(file + " " + e.getMessage(), e);
         }
+    }
+
+    private static Identity read(Path file, int nodeId) throws IOException, IdentityException {
+        Identity identity = read(file);
         if (identity.nodeId() != nodeId) {
             throw new IdentityException("the data directory " + file.getParent() + " belongs to node "
                     + identity.nodeId() + ", and this is node " + nodeId + ": check node.id and data.dir");

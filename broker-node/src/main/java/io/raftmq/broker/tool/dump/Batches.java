@@ -8,7 +8,7 @@ import io.raftmq.store.commitlog.OfflineLog;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a partition's batches from the log, and keeps the last entry and batch. */
-final class Batches {
+public final class Batches {
     private final OfflineLog log;
     private final GroupId group;
     private long index = -1;
@@ -16,7 +16,7 @@ final class Batches {
     private int position = -1;
     private @Nullable RecordBatch batch;
 
-    Batches(OfflineLog log, GroupId group) {
+    public Batches(OfflineLog log, GroupId group) {
         this.log = log;
         this.group = group;
     }
@@ -42,8 +42,7 @@ final class Batches {
         return batch;
     }
 
-    @Nullable
-    MessageRecord message(long raftIndex, int at, int length, int slot) {
+    public @Nullable MessageRecord message(long raftIndex, int at, int length, int slot) {
         RecordBatch found = read(raftIndex, at, length);
         return found == null || slot >= found.messages().size()
                 ? null

@@ -41,7 +41,11 @@ final class Dump {
                         absent.removeIf(name -> name.equals(topic));
                         absentUids.remove(id.topicUid());
                         absentNumbers.remove(id.partition());
-                        new PartitionDump(new Lines(id, topic), log, selection, output).run(state, scratch);
+                        Lines lines = new Lines(id, topic);
+                        try (StoredPartition stored =
+                                new StoredPartition(id, state, log, scratch, gap -> output.gap(lines + ": " + gap))) {
+                            new PartitionDump(stored, lines, log, selection, output).run();
+                        }
                         dumped++;
                     }
                 }

@@ -188,7 +188,8 @@ public final class DumpCommand implements Callable<Integer> {
         }
     }
 
-    private static boolean tryLock(FileChannel file) throws IOException {
+    /** Takes a shared lock on a data directory's lock file; false if a node runs there. */
+    public static boolean tryLock(FileChannel file) throws IOException {
         try {
             return file.tryLock(0, Long.MAX_VALUE, true) != null;
         } catch (OverlappingFileLockException heldByThisProcess) {

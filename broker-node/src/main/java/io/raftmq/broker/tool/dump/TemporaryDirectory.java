@@ -6,16 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A private directory without subdirectories, deleted on close or when the process is interrupted. */
-final class TemporaryDirectory implements AutoCloseable {
+public final class TemporaryDirectory implements AutoCloseable {
     private final Path path;
     private final Thread onExit = new Thread(this::delete, "dump-cleanup");
 
-    TemporaryDirectory(Path parent) throws IOException {
+    public TemporaryDirectory(Path parent) throws IOException {
         path = Files.createTempDirectory(parent, "raftmq-dump");
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 
-    Path path() {
+    public Path path() {
         return path;
     }
 

@@ -45,8 +45,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/** Blocking native requests to the cluster that is migrated to. Thread-safe. */
-final class Target implements AutoCloseable {
+/** Blocking native requests to the cluster that a migration or a salvage writes to. Thread-safe. */
+public final class Target implements AutoCloseable {
     private final Admin admin;
     private final ClientOptions options;
     private final String checkpointGroup;
@@ -56,7 +56,7 @@ final class Target implements AutoCloseable {
     private final Routes routes;
     private final LeaderCalls leaders;
 
-    Target(Admin admin, ClientOptions options) {
+    public Target(Admin admin, ClientOptions options) {
         ClusterDescription cluster = admin.describeCluster();
         if (cluster.featureLevel() < FeatureLevel.CLASSIC_GROUPS) {
             throw new MigrationException("migration needs feature level " + FeatureLevel.CLASSIC_GROUPS
@@ -82,7 +82,7 @@ final class Target implements AutoCloseable {
         return featureLevel;
     }
 
-    Admin admin() {
+    public Admin admin() {
         return admin;
     }
 
@@ -114,8 +114,13 @@ final class Target implements AutoCloseable {
                 () -> true)));
     }
 
-    <Q extends Message, T extends Message> void call(ApiKey<Q, T> api, Q header) {
+    public <Q extends Message, T extends Message> void call(ApiKey<Q, T> api, Q header) {
         Blocking.await(new ClusterCalls(routes, connections, threads).call(api, header, options.adminTimeout()));
+    }
+
+    /** One attempt, at one node. */
+    public <Q extends Message, T extends Message> Reply<T> ask(String address, ApiKey<Q, T> api, Q header) {
+        return Blocking.await(connections.send(Endpoint.parse(address), api, header));
     }
 
     /** One attempt, at the leader that {@link #call} last found. Takes over the batch. */
@@ -174,7 +179,7 @@ final class Target implements AutoCloseable {
     }
 
     /** Creates the topic with one partition if it is missing. */
-    TargetPartition firstPartition(String topic, TopicSettings settings) {
+    public TargetPartition firstPartition(String topic, TopicSettings settings) {
         try {
             return new TargetPartition(
                     this, admin.describeTopic(topic).orElseGet(() -> admin.createTopic(topic, 1, settings)), 0);

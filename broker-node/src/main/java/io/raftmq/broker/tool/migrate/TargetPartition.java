@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * A partition that takes the copies of one source queue. Every mirror sends as the same idempotent producer, so an append is a
  * compare-and-set on the sequence number: it succeeds only for a mirror that has seen all earlier copies.
  */
-record TargetPartition(Target target, TopicDescription topic, int partition) {
+public record TargetPartition(Target target, TopicDescription topic, int partition) {
     /** Far above the ids that the metadata hands out. It also tells a copy from a message that an application sent on. */
     static final long PRODUCER_ID = 0x4D49_4752_4154_4531L;
 
@@ -66,11 +66,11 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
         return stored.hasShared() ? stored.getShared().getCursor() : stored.getOffset();
     }
 
-    TopicPartition place() {
+    public TopicPartition place() {
         return new TopicPartition(topic.name(), partition);
     }
 
-    FetchOffsetResponse bounds() {
+    public FetchOffsetResponse bounds() {
         return offsetOf(target.checkpointGroup());
     }
 
@@ -106,7 +106,7 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
     }
 
     /** Visits the copies in a range, or else the other messages, each with its offset, until the visitor returns false. */
-    void scan(long from, long to, boolean copies, BiPredicate<Long, MessageRecord> visitor) {
+    public void scan(long from, long to, boolean copies, BiPredicate<Long, MessageRecord> visitor) {
         for (long offset = from; offset < to; ) {
             for (Batch batch : fetch(offset, FETCH_BYTES)) {
                 if (batch.isCopy() == copies) {
@@ -166,10 +166,16 @@ record TargetPartition(Target target, TopicDescription topic, int partition) {
 
     /** Stores a message that does not count as a copy, in one attempt. */
     void send(MessageRecord message) {
+        send(List.of(message));
+    }
+
+    /** The same for a batch. */
+    public ProduceResponse send(List<MessageRecord> messages) {
         bounds(); // finds the leader
-        ByteBuf batch = batch(List.of(message), RecordBatchBuilder.sizeOf(message));
+        ByteBuf batch = batch(
+                messages, messages.stream().mapToInt(RecordBatchBuilder::sizeOf).sum());
         RecordBatchBuilder.stamp(batch, BatchHeader.NO_PRODUCER, 0, 0);
-        target.produce(topic, partition, batch);
+        return target.produce(topic, partition, batch);
     }
 
     private static ByteBuf batch(List<MessageRecord> messages, int bytes) {

@@ -42,8 +42,9 @@ final class DescribeSiteHandler implements ApiHandler<DescribeSiteRequest> {
     }
 
     private DescribeSiteResponse describe() {
-        DescribeSiteResponse.Builder response =
-                DescribeSiteResponse.newBuilder().setSite(self.site());
+        DescribeSiteResponse.Builder response = DescribeSiteResponse.newBuilder()
+                .setSite(self.site())
+                .setClusterId(self.directory().identity().clusterId());
         for (Node node : self.access().image().nodes().values()) {
             if (self.mustBeSilent(node, List.of())) {
                 response.addOtherSite(node.client().toString())
