@@ -311,6 +311,16 @@ groups:
           description: >-
             Readers of archived messages wait, and the disk fills. "raftmq doctor" shows the cause. See docs/operations/tiered-storage.md.
 
+      - alert: RaftmqTierStoreConflict
+        expr: raftmq_tier_store_conflict > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Node {{ $labels.instance }} does not own its object store
+          description: >-
+            Another cluster has used the store, or it is an outdated copy. Uploads have stopped. Run "raftmq doctor" before tier.delete.delay
+            has passed. See docs/operations/store-owner.md.
+
       - alert: RaftmqTierUploadsLate
         expr: raftmq_tier_upload_lag_seconds > on (job, instance) group_left raftmq_tier_chunk_age_seconds + 900
         for: 15m

@@ -260,7 +260,7 @@ final class NodeAssembly {
                 network.server()::requestBytes);
         OverrideFeed.start(settings, meta, network.server(), store, disk);
         Partitions partitions = new Partitions();
-        TierStore tier = TierService.store(config, counters.tier(), meta::image, storage.metaForwarder());
+        TierStore tier = TierService.store(config, counters.tier(), meta, storage.metaForwarder());
         if (tier.isConfigured()) {
             closing.add(tier.openCache(config, counters.tier()));
         }

@@ -640,7 +640,8 @@ class RestApiTest {
     @Order(Integer.MAX_VALUE)
     void everyOperationHasShownItsResponse() {
         assertThat(api.operations.stream().map(RestClient.Operation::id).filter(id -> !api.succeeded.contains(id)))
-                .as("the first four need a second node, and a fork needs a minute of history")
-                .containsExactlyInAnyOrder("drainNode", "removeNode", "switchSite", "removeSite", "forkGroup");
+                .as("the first four need a second node, a fork a minute of history, and a claim an object store")
+                .containsExactlyInAnyOrder(
+                        "drainNode", "removeNode", "switchSite", "removeSite", "forkGroup", "claimStore");
     }
 }

@@ -162,6 +162,7 @@ final class RestContract {
                     case "sendBatch" -> Map.of("messages", List.of(Map.of("body", "x")));
                     case "receive", "searchMessages" -> Map.of("topic", "guarded");
                     case "ack" -> Map.of("receipts", List.of(samples.get("receipt")));
+                    case "claimStore" -> Map.of("store", "/mnt/tier");
                     case "trimTopic" -> Map.of("before", "latest");
                     case "resetOffset" -> Map.of("to", "earliest");
                     case "movePartition" -> Map.of("to", List.of(1));

@@ -147,7 +147,8 @@ class TierCleanupTest {
         admin.alterTopic("expiring", 0, TopicSettings.defaults().withoutLocalRetention());
         long next = tier.onLeader(id, machine -> machine.archive().nextIndex());
         Path temporary = Files.createFile(Path.of(chunk + "-1.tmp"));
-        Path uncommitted = Files.createFile(chunk.resolveSibling("log-" + next + "-" + next + "-" + "0".repeat(32)));
+        Path uncommitted =
+                Files.createFile(chunk.resolveSibling("log-" + next + "-" + (next + 99) + "-" + "0".repeat(32)));
 
         Nodes.await("the orphans are gone", () -> Files.notExists(temporary) && Files.notExists(uncommitted));
         assertThat(chunk).exists();
@@ -187,6 +188,7 @@ class TierCleanupTest {
     @Test
     void theScrubNamesADamagedObjectAndReportsAnOutage() throws Exception {
         archived("scrubbed");
+        tier.awaitArchived("scrubbed");
         Path chunk = tier.objects("scrubbed").get(0);
         byte[] intact = Files.readAllBytes(chunk);
         Files.write(chunk, new byte[intact.length]);

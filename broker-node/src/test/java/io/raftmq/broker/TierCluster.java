@@ -49,8 +49,8 @@ public final class TierCluster implements AutoCloseable {
         store = Path.of(settings.get("tier.store"));
         cluster = new TestCluster(dir, nodes, settings);
         Nodes.await(
-                "the store is verified",
-                () -> nodes().stream().allMatch(node -> node.view().tier().isVerified()));
+                "the store is writable",
+                () -> nodes().stream().allMatch(node -> node.view().tier().isWritable()));
         Nodes.awaitMetadataSpread(nodes());
         intercept();
         client = RaftMqClient.connect(cluster.bootstrap());
@@ -206,8 +206,13 @@ public final class TierCluster implements AutoCloseable {
         }
 
         @Override
+        public void replace(String key, byte[] content) throws IOException {
+            reach().replace(key, content);
+        }
+
+        @Override
         public byte @Nullable [] get(String key, long offset, int limit) throws IOException {
-            if (TierStore.firstIndexOf(key) >= 0) {
+            if (TierStore.firstIndexOf(key) >= 0 && !isUploader()) {
                 reads.incrementAndGet();
             }
             return reach().get(key, offset, limit);
@@ -228,9 +233,13 @@ public final class TierCluster implements AutoCloseable {
             return real.toString();
         }
 
+        private static boolean isUploader() {
+            return Thread.currentThread().getName().startsWith("tier-upload");
+        }
+
         private ObjectStore reach() throws IOException {
             // An upload blocks at the marker, before its write.
-            int write = Thread.currentThread().getName().startsWith("tier-upload") ? 1 : 0;
+            int write = isUploader() ? 1 : 0;
             blockedWrites.addAndGet(write);
             try {
                 gate.await();

@@ -140,7 +140,7 @@ final class TierRecoveryTest {
     }
 
     private TierCluster start() throws Exception {
-        return TierCluster.start(dir, 1, Map.of("log.spare.bytes", "0"));
+        return TierCluster.start(dir, 1, Map.of("log.spare.bytes", "0", "tier.delete.delay", "1s"));
     }
 
     /** Creates a topic whose four messages are both in the store and in the log, and returns its uid. */

@@ -123,6 +123,16 @@ public interface Admin {
     /** Applies the non-null components of {@code change} and returns the resulting settings. */
     ClusterSettings alterCluster(ClusterSettings change);
 
+    /**
+     * Makes this cluster the owner of its object store, after another cluster has used the store or it was replaced by an older copy.
+     * The other cluster stops writing there, and objects that only it knows of may be deleted. Needs feature level 5.
+     *
+     * @param store the nodes' {@code tier.store}; any other is refused
+     */
+    default void claimStore(String store) {
+        throw new UnsupportedOperationException("this Admin implementation does not support tiered storage");
+    }
+
     /** Returns the names of all consumer groups, sorted. */
     List<String> listGroups();
 

@@ -78,6 +78,11 @@ final class TierMetrics {
                 row,
                 node -> node.getTierFailure().isEmpty() ? 0 : 1);
         to.gauge(
+                "raftmq_tier_store_conflict",
+                "1 while the object store was last used by another cluster, or is an outdated copy",
+                row,
+                node -> node.getTierConflict().isEmpty() ? 0 : 1);
+        to.gauge(
                 "raftmq_tier_damaged_objects",
                 "Archived objects found missing or corrupt within the last day; at most 100",
                 row,

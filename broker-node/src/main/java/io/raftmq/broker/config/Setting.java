@@ -472,7 +472,7 @@ public enum Setting {
             "1d",
             0,
             31_536_000_000L,
-            "How long an expired chunk stays in the store before it is deleted."),
+            "How long an object stays in the store once it has expired, is an orphan, or its topic is deleted. Only running time counts."),
     TIER_CACHE_BYTES(
             "tier.cache.bytes",
             ValueKind.SIZE,

@@ -91,6 +91,7 @@ final class ApiRules {
                 ApiKey.TRANSFER_LEADER,
                 ApiKey.PREFER_LEADER,
                 ApiKey.ALTER_CLUSTER,
+                ApiKey.CLAIM_STORE,
                 ApiKey.LIST_AUDIT,
                 ApiKey.ALTER_QUOTA,
                 ApiKey.LIST_QUOTAS);

@@ -35,6 +35,7 @@ public final class TestTier {
     /** Archives all applied entries. */
     public Chunk upload() {
         Chunk chunk = chunk(p.machine.archive().nextIndex(), p.index);
+        p.leader.tier().confirmStored(p.index + 1, false);
         assertThat(p.committed(p.leader.tier().decideArchived(chunk, List.of(), p.now)))
                 .isTrue();
         return chunk;
@@ -42,6 +43,7 @@ public final class TestTier {
 
     /** Returns the start of the local log. */
     public long keepLocal(long maxAgeMs, long maxBytes) {
+        p.leader.tier().confirmStored(Long.MAX_VALUE, false);
         boolean more;
         do {
             more = p.committed(p.leader.tier().decideKeepLocal(maxAgeMs, maxBytes, p.now));
@@ -66,6 +68,7 @@ public final class TestTier {
         TierDecider tier = p.leader.tier();
         long first =
                 Math.max(1, p.machine.archive().nextIndex() + (random.nextInt(5) == 0 ? random.nextInt(-2, 3) : 0));
+        tier.confirmStored(p.index, false);
         switch (random.nextInt(9)) {
             case 0 -> tier.decideKeepLocal(random.nextInt(5_000), random.nextInt(2_000), p.now);
             case 1 -> tier.decideFreeLocal(random.nextLong(2 * p.index + 1), p.now);

@@ -138,6 +138,11 @@ class TierTest {
                 .isZero();
         assertThat(p.machine.spareEntries()).isEqualTo(new SpareEntries(1, 1, 3));
         p.committed(p.leader.tier().decideFreeLocal(100, p.now));
+        assertThat(p.machine.archive().localFrom())
+                .as("before the objects are checked")
+                .isZero();
+        p.leader.tier().confirmStored(p.leader.tier().uncheckedBelow(), false);
+        p.committed(p.leader.tier().decideCatchUp(p.now));
         assertThat(p.machine.spareEntries()).isEqualTo(new SpareEntries(3, 3, 3));
         tier.upload();
         assertThat(tier.keepLocal(-1, -1)).as("the pressure has ended").isEqualTo(3);

@@ -19,6 +19,7 @@ final class HttpVerbsTest {
             cluster describe     = GET /cluster
             cluster alter        = PATCH /cluster
             cluster partitions   = GET /partitions
+            cluster claim-store  = POST /cluster/claim-store
             cluster audit-log    = GET /cluster/audit-log
             cluster rebalance    = POST /cluster/rebalance
             config get           = GET /nodes/{node}/config

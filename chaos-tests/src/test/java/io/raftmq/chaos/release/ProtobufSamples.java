@@ -30,6 +30,7 @@ import io.raftmq.client.wire.proto.RaftmqRefusals;
 import io.raftmq.client.wire.proto.RaftmqRetry;
 import io.raftmq.client.wire.proto.RaftmqScrub;
 import io.raftmq.client.wire.proto.RaftmqStats;
+import io.raftmq.client.wire.proto.RaftmqStoreOwner;
 import io.raftmq.client.wire.proto.RaftmqStory;
 import io.raftmq.client.wire.proto.RaftmqTakeover;
 import io.raftmq.client.wire.proto.RaftmqTx;
@@ -66,6 +67,7 @@ final class ProtobufSamples {
                         RaftmqDeadletter.getDescriptor(),
                         RaftmqDisk.getDescriptor(),
                         RaftmqArchiveCleanup.getDescriptor(),
+                        RaftmqStoreOwner.getDescriptor(),
                         RaftmqFilter.getDescriptor(),
                         RaftmqHeld.getDescriptor(),
                         RaftmqModes.getDescriptor(),

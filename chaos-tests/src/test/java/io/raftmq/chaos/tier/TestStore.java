@@ -1,5 +1,7 @@
 package io.raftmq.chaos.tier;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftmq.client.objectstore.DirectoryStore;
 import io.raftmq.client.objectstore.ObjectStore;
 import java.io.Closeable;
@@ -52,6 +54,14 @@ public abstract class TestStore implements Closeable {
     /** The keys below a prefix that is empty or ends with a slash. */
     public Set<String> keys(String prefix) throws IOException {
         return relative(parent().list(ROOT + prefix).keySet());
+    }
+
+    public String text(String key) throws IOException {
+        return new String(parent().get(ROOT + key, 1_024), UTF_8);
+    }
+
+    public void delete(String key) throws IOException {
+        parent().delete(ROOT + key);
     }
 
     private static Set<String> relative(Set<String> paths) {

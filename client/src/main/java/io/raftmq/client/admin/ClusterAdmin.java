@@ -257,6 +257,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public void claimStore(String store) {
+        nodes.claimStore(store);
+    }
+
+    @Override
     public ClusterSettings alterCluster(ClusterSettings change) {
         return nodes.alter(change);
     }

@@ -6,6 +6,7 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterClusterRequest;
 import io.raftmq.client.wire.proto.AlterClusterResponse;
+import io.raftmq.client.wire.proto.ClaimStoreRequest;
 import io.raftmq.client.wire.proto.DrainNodeRequest;
 import io.raftmq.client.wire.proto.MovePartitionRequest;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
@@ -38,6 +39,12 @@ final class NodeCalls {
         AlterClusterResponse answer = metadata.call(ApiKey.ALTER_CLUSTER, request.build());
         return new ClusterSettings(
                 answer.getFeatureLevel(), answer.getAutoCreateTopics(), answer.getDefaultPartitions());
+    }
+
+    void claimStore(String store) {
+        metadata.call(
+                ApiKey.CLAIM_STORE,
+                ClaimStoreRequest.newBuilder().setStore(store).build());
     }
 
     int drain(int nodeId) {

@@ -3,7 +3,9 @@ package io.raftmq.client.cli;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClusterSettings;
 import io.raftmq.client.TopicDescription;
+import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.ops.Warned;
+import io.raftmq.client.ops.json.ClusterJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The cluster as a whole. */
 @Command(
@@ -72,6 +75,23 @@ final class ClusterCommand {
             })
     int rebalance(@Mixin RebalanceRun run) throws IOException, InterruptedException {
         return run.run(root);
+    }
+
+    @Command(
+            name = "claim-store",
+            description = {
+                "Makes this cluster the owner of its object store, when doctor reports tier-owner.",
+                "Any other cluster stops writing there, and objects that only it knows of may be deleted."
+            })
+    int claimStore(
+            @Parameters(paramLabel = "STORE", description = "The nodes' tier.store") String store,
+            @Mixin Confirmation confirmation)
+            throws IOException {
+        confirmation.ask(root, "Take " + store + " from any other cluster that uses it?", "nothing was changed");
+        return root.show(admin -> {
+            admin.claimStore(store);
+            return Shown.of("this cluster now owns the store " + store, ClusterJson.CLAIMED_STORE.json(store));
+        });
     }
 
     @Command(

@@ -49,6 +49,7 @@ public final class Checks {
         checks.checkQuorum();
         new PartitionChecks(checks.up, checks.reports).run(metadata, checks.findings);
         SpaceChecks.checkDeletions(checks.reports, nowMs, checks.findings);
+        TierChecks.compareStores(checks.reports, metadata, checks.findings);
         RefusalChecks.run(checks.reports, checks.findings);
         GroupChecks.run(checks.reports, nowMs, checks.findings);
         TimeChecks.run(checks.reports, checks.findings);

@@ -26,6 +26,12 @@ public final class DirectoryStore implements ObjectStore {
     private static final int READ_BYTES = 256 << 10;
     private static final int WRITE_BYTES = 1 << 20;
 
+    private enum Write {
+        CACHED,
+        DIRECT,
+        REPLACE
+    }
+
     private final Path root;
     private final DirectWriter direct = new DirectWriter();
 
@@ -44,22 +50,29 @@ public final class DirectoryStore implements ObjectStore {
 
     @Override
     public void put(String key, byte[] content) throws IOException {
-        write(key, content, content.length, false);
+        write(key, content, content.length, Write.CACHED);
     }
 
     @Override
     public void put(String key, byte[] buffer, int length) throws IOException {
-        write(key, buffer, length, true);
+        write(key, buffer, length, Write.DIRECT);
     }
 
-    private void write(String key, byte[] content, int length, boolean uncached) throws IOException {
+    @Override
+    public void replace(String key, byte[] content) throws IOException {
+        write(key, content, content.length, Write.REPLACE);
+    }
+
+    private void write(String key, byte[] content, int length, Write mode) throws IOException {
         Path file = root.resolve(key);
         Path directory = Objects.requireNonNull(file.getParent());
         try {
-            createDurably(directory);
+            if (mode != Write.REPLACE) {
+                createDurably(directory);
+            }
             Path temporary = Files.createTempFile(directory, file.getFileName() + "-", ".tmp"); // mode 600
             try {
-                int written = uncached ? direct.write(temporary, content, length) : 0;
+                int written = mode == Write.DIRECT ? direct.write(temporary, content, length) : 0;
                 try (FileChannel out = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                     out.position(written);
                     for (int at = written; at < length; ) {

@@ -6,7 +6,7 @@ import java.io.IOException;
 public interface KeySource {
     AccessKeys read() throws IOException;
 
-    /** Reads past any cache, because the store has called the keys expired. */
+    /** Reads past any cache, because the store has refused the keys. */
     default AccessKeys refresh() throws IOException {
         return read();
     }

@@ -15,6 +15,11 @@ public interface ObjectStore {
         put(key, Arrays.copyOf(buffer, length));
     }
 
+    /** Overwrites an object that exists. It creates no directory, so it fails on a file system that was just unmounted. */
+    default void replace(String key, byte[] content) throws IOException {
+        put(key, content);
+    }
+
     /** Returns at most the first {@code limit} bytes of an object, or null if it does not exist. */
     default byte @Nullable [] get(String key, int limit) throws IOException {
         return get(key, 0, limit);

@@ -1,6 +1,5 @@
 package io.raftmq.client.objectstore;
 
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
@@ -14,7 +13,7 @@ import java.util.regex.Pattern;
  * @param bucketPath the bucket's name, or empty if that is part of the host
  * @param root what precedes each key; empty, or ending with a slash
  */
-public record S3Address(String location, String server, String bucketPath, String root) {
+public record S3Address(String location, String server, String bucketPath, String root, Resolver resolver) {
     private static final Pattern LOCATION = Pattern.compile("s3://([\\w.-]+)((?:/[\\w.=-]+)*)/?");
     private static final Pattern ENDPOINT = Pattern.compile("(https?://)([a-z0-9._-]+|\\[[0-9a-f:.]+])(:\\d{1,5})?/?");
     private static final String LABEL = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";
@@ -30,7 +29,7 @@ public record S3Address(String location, String server, String bucketPath, Strin
         return of(location, endpoint, addressing, InetAddress::getByName);
     }
 
-    interface Resolver {
+    public interface Resolver {
         InetAddress resolve(String host) throws UnknownHostException;
     }
 
@@ -46,7 +45,12 @@ public record S3Address(String location, String server, String bucketPath, Strin
                     "--s3-endpoint", "--s3-endpoint must be https://HOST[:PORT] or http://HOST[:PORT]");
         }
         String bucket = store.group(1);
-        String host = url.group(2).contains("_") ? numeric(url.group(1), url.group(2), resolver) : url.group(2);
+        String host = url.group(2);
+        if (host.contains("_") && url.group(1).equals("https://")) {
+            throw new StoreOptionException(
+                    "--s3-endpoint",
+                    "--s3-endpoint: no certificate is valid for " + host + "; use a name without an underscore");
+        }
         boolean virtual = switch (addressing) {
             // A wildcard certificate does not cover a bucket with dots.
             case "auto" -> VIRTUAL_HOSTS.matcher(host).matches() && bucket.matches(LABEL);
@@ -55,7 +59,7 @@ public record S3Address(String location, String server, String bucketPath, Strin
             default ->
                 throw new StoreOptionException("--s3-addressing", "--s3-addressing must be auto, path or virtual");
         };
-        if (virtual && (host.matches("[0-9.]+|\\[.*") || !bucket.matches(LABEL + "(\\." + LABEL + ")*"))) {
+        if (virtual && (host.matches("[0-9.]+|.*_.*|\\[.*") || !bucket.matches(LABEL + "(\\." + LABEL + ")*"))) {
             throw new StoreOptionException(
                     "--s3-addressing", bucket + "." + host + " is not a host name: use --s3-addressing path");
         }
@@ -67,21 +71,21 @@ public record S3Address(String location, String server, String bucketPath, Strin
                 location,
                 url.group(1) + (virtual ? bucket + "." : "") + host + port + "/",
                 virtual ? "" : bucket,
-                store.group(2).isEmpty() ? "" : store.group(2).substring(1) + "/");
+                store.group(2).isEmpty() ? "" : store.group(2).substring(1) + "/",
+                resolver);
     }
 
-    /** Container names often have underscores, which the JDK's HTTP client does not take in a URL. */
-    private static String numeric(String scheme, String host, Resolver resolver) {
-        if (scheme.equals("https://")) {
-            throw new StoreOptionException(
-                    "--s3-endpoint",
-                    "--s3-endpoint: no certificate is valid for " + host + "; use a name without an underscore");
+    /** Container names often have underscores, which the JDK's HTTP client does not take in a URL. Their addresses change. */
+    String currentServer() throws TransientException {
+        if (!server.contains("_")) {
+            return server;
         }
+        String host = server.split("[:/]+", -1)[1];
         try {
             String address = resolver.resolve(host).getHostAddress();
-            return address.contains(":") ? "[" + address + "]" : address;
+            return server.replace(host, address.contains(":") ? "[" + address + "]" : address);
         } catch (UnknownHostException e) {
-            throw new UncheckedIOException("--s3-endpoint: unknown host " + host, e);
+            throw new TransientException("unknown host", e);
         }
     }
 

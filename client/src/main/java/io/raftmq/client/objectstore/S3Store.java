@@ -23,6 +23,8 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class S3Store implements ObjectStore {
     private static final int MAX_LISTING_BYTES = 8 << 20;
     private static final Set<String> EXPIRED = Set.of("ExpiredToken", "TokenRefreshRequired", "SecurityTokenExpired");
+    private static final long REFRESH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private record Signed(String method, URI uri, Map<String, String> headers, ByteBuffer body) {}
 
@@ -38,6 +41,7 @@ public final class S3Store implements ObjectStore {
     private final KeySource keys;
     private final Http http;
     private final Retries retries;
+    private final AtomicLong nextRefreshNanos = new AtomicLong(System.nanoTime());
 
     /** @param timeout of each attempt, and for how long a request is retried */
     public S3Store(S3Address address, String region, KeySource keys, Duration timeout) {
@@ -70,11 +74,8 @@ public final class S3Store implements ObjectStore {
     public byte @Nullable [] get(String key, long offset, int limit) throws IOException {
         String range = "bytes=" + offset + "-" + (offset + Math.max(1, limit) - 1);
         return retried("read " + key, () -> {
-                    Http.Response response = send(
-                            address.path(key),
-                            request -> offset == 0 ? request : request.header("Range", range),
-                            limit);
-                    if (offset > 0 && response.status() == 416) {
+                    Http.Response response = send(address.path(key), request -> request.header("Range", range), limit);
+                    if (response.status() == 416) {
                         return Optional.of(new byte[0]);
                     } else if (offset > 0 && response.status() == 200) {
                         throw new IOException("the server ignored the range " + range);
@@ -163,12 +164,24 @@ public final class S3Store implements ObjectStore {
                 signed.method(), signed.uri(), signed.headers(), signed.body().array(), limit);
         if (EXPIRED.contains(response.code()) && !keys.refresh().equals(used)) {
             throw new TransientException("the credentials have expired", null);
+        } else if (response.status() == 403 && !keysAfterRefusal().equals(used)) {
+            throw new TransientException(("HTTP 403 " + response.code()).strip(), null);
         }
         return response;
     }
 
+    /** Stores have no common code for revoked keys. A missing permission must not run the source for every request. */
+    private AccessKeys keysAfterRefusal() throws IOException {
+        long now = System.nanoTime();
+        long next = nextRefreshNanos.get();
+        return now - next >= 0 && nextRefreshNanos.compareAndSet(next, now + REFRESH_PAUSE_NANOS)
+                ? keys.refresh()
+                : keys.read();
+    }
+
     /** The library only signs: its HTTP client here captures the request. */
     private Signed sign(AccessKeys with, String path, UnaryOperator<Request> details) throws IOException {
+        String server = address.currentServer();
         List<Signed> captured = new ArrayList<>();
         Client client = Client.s3()
                 .region(region)
@@ -176,7 +189,7 @@ public final class S3Store implements ObjectStore {
                         with.token().isEmpty()
                                 ? Credentials.of(with.id(), with.secret())
                                 : Credentials.of(with.id(), with.secret(), with.token()))
-                .baseUrlFactory((service, anyRegion) -> address.server())
+                .baseUrlFactory((service, anyRegion) -> server)
                 .httpClient((url, method, headers, body, connectMs, readMs) -> {
                     Map<String, String> own = new HashMap<>(headers);
                     own.keySet().removeIf(name -> name.matches("(?i)host|content-length")); // the JDK sets these

@@ -2,7 +2,6 @@ package io.raftmq.client.objectstore;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -24,7 +23,7 @@ public record StoreSettings(
             if (endpoint.isEmpty()) {
                 throw new IllegalArgumentException("name the S3 server with --s3-endpoint or AWS_ENDPOINT_URL");
             }
-            S3Address.of(location, endpoint, addressing, host -> InetAddress.getLoopbackAddress());
+            S3Address.of(location, endpoint, addressing);
             keys.checkedSource();
         } else if (location.isBlank() || location.contains("://") || hasAccessKeys()) {
             throw new IllegalArgumentException("the store must be a directory or s3://BUCKET/PREFIX");

@@ -53,6 +53,8 @@ import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.ClaimBatchResponse;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.ClaimResponse;
+import io.raftmq.client.wire.proto.ClaimStoreRequest;
+import io.raftmq.client.wire.proto.ClaimStoreResponse;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ClassicQueueResponse;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
@@ -177,6 +179,8 @@ import io.raftmq.client.wire.proto.SiteRequest;
 import io.raftmq.client.wire.proto.SiteResponse;
 import io.raftmq.client.wire.proto.SkipMessageRequest;
 import io.raftmq.client.wire.proto.SkipMessageResponse;
+import io.raftmq.client.wire.proto.StampTierRequest;
+import io.raftmq.client.wire.proto.StampTierResponse;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
@@ -397,6 +401,9 @@ public final class ApiKey<Q extends Message, A extends Message> {
     public static final ApiKey<RestoreReplicaRequest, RestoreReplicaResponse> RESTORE_REPLICA =
             api(108, NODE, DATA, ONCE);
     public static final ApiKey<TierMarker, TierMarker> MARK_TIER = api(210, METADATA_LEADER, INTERNAL, REPEATABLE);
+    public static final ApiKey<StampTierRequest, StampTierResponse> STAMP_TIER =
+            api(213, METADATA_LEADER, INTERNAL, REPEATABLE);
+    public static final ApiKey<ClaimStoreRequest, ClaimStoreResponse> CLAIM_STORE = api(214, NODE, AUDITED, REPEATABLE);
     public static final ApiKey<DiskStatus, DiskStatus> DISK_STATUS = api(200, NODE, INTERNAL, REPEATABLE);
     public static final ApiKey<RestoreSurveyRequest, RestoreSurvey> RESTORE_SURVEY = api(208, NODE, DATA, REPEATABLE);
     public static final ApiKey<RestorePartition, RestorePrepareResponse> RESTORE_PREPARE = api(209, NODE, DATA, ONCE);

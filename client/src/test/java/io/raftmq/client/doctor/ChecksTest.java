@@ -130,6 +130,16 @@ class ChecksTest {
     }
 
     @Test
+    void storesAreComparedByNameUntilTheNodesCanTellByTheStamp() {
+        nodes.put(2, NodeFacts.of(report(2).setTierStore("/old").build()));
+        assertThat(with(r -> r.setTierStore("/old"))).isEmpty();
+        assertThat(with(r -> r.setTierStore("/new"))).containsExactly("WARNING tier-store");
+        metadata.setFeatureLevel(5);
+        assertThat(with(r -> r.setTierStore("/new"))).isEmpty();
+        assertThat(with(r -> r.setTierConflict("outdated"))).containsExactly("CRITICAL tier-owner");
+    }
+
+    @Test
     void aLimitIsReportedOnceFrom80Percent() {
         LimitUse.Builder use =
                 LimitUse.newBuilder().setLimit("replicas").setMax(100).setUnit("things");

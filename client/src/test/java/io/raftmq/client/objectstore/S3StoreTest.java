@@ -97,6 +97,31 @@ class S3StoreTest {
     }
 
     @Test
+    void refusedKeysAreFetchedAgainButNotForEveryRequest() throws IOException {
+        AtomicInteger issued = new AtomicInteger();
+        KeySource keys = new CachedKeys(
+                "test",
+                () -> new AccessKeys("id" + issued.incrementAndGet(), "secret", "", Instant.MAX),
+                LONG,
+                () -> Instant.EPOCH);
+        ObjectStore store = store(keys, LONG, LONG);
+        server.then(403, "<Code>InvalidAccessKeyId</Code>").then(204, "").then(403, "<Code>AccessDenied</Code>");
+        store.delete("k");
+        assertThat(server.header(1, "Authorization")).contains("Credential=id2/");
+        assertThatThrownBy(() -> store.delete("k")).hasMessageEndingWith("HTTP 403 AccessDenied");
+        assertThat(issued).hasValue(2);
+    }
+
+    @Test
+    void aReadFromTheStartAsksOnlyForItsRange() throws IOException {
+        ObjectStore store = store(KEYS, LONG, LONG);
+        server.then(206, "wh").then(416, "<Code>InvalidRange</Code>");
+        assertThat(store.get("k", 0, 2)).hasSize(2);
+        assertThat(server.header(0, "Range")).isEqualTo("bytes=0-1");
+        assertThat(store.get("empty", 0, 2)).isEmpty();
+    }
+
+    @Test
     void bothStoresReadRanges(@TempDir Path dir) throws IOException {
         ObjectStore directory = new DirectoryStore(dir);
         directory.put("k", "whole".getBytes(UTF_8));
@@ -158,14 +183,16 @@ class S3StoreTest {
     }
 
     @Test
-    void aContainerNameMayHaveAnUnderscore() {
-        assertThat(S3Address.of(
-                                "s3://b",
-                                "http://shop_s3_1:9000",
-                                "auto",
-                                host -> InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))
-                        .server())
-                .isEqualTo("http://127.0.0.1:9000/");
+    void aContainerNameMayHaveAnUnderscoreAndANewAddress() throws IOException {
+        AtomicInteger last = new AtomicInteger(1);
+        S3Address address = S3Address.of(
+                "s3://b",
+                "http://shop_s3_1:9000",
+                "auto",
+                host -> InetAddress.getByAddress(new byte[] {127, 0, 0, last.byteValue()}));
+        assertThat(address.currentServer()).isEqualTo("http://127.0.0.1:9000/");
+        last.set(2);
+        assertThat(address.currentServer()).isEqualTo("http://127.0.0.2:9000/");
     }
 
     private static void sendHalf(HttpExchange exchange) throws IOException {

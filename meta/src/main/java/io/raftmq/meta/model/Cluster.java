@@ -29,6 +29,7 @@ public record Cluster(
         long subscriptionFloor,
         List<String> formerIds,
         String tierMarker,
+        TierClaim tierClaim,
         Sites sites) {
     /** Adds the current id to the former ones. */
     public Cluster retiringId() {
@@ -44,6 +45,7 @@ public record Cluster(
                 subscriptionFloor,
                 ids,
                 tierMarker,
+                tierClaim,
                 sites);
     }
 
@@ -59,6 +61,7 @@ public record Cluster(
                 subscriptionFloor,
                 formerIds,
                 tierMarker,
+                tierClaim,
                 sites);
     }
 
@@ -74,6 +77,7 @@ public record Cluster(
                 subscriptionFloor,
                 formerIds,
                 tierMarker,
+                tierClaim,
                 sites);
     }
 
@@ -89,6 +93,7 @@ public record Cluster(
                 subscriptionFloor,
                 formerIds,
                 tierMarker,
+                tierClaim,
                 sites);
     }
 
@@ -104,6 +109,7 @@ public record Cluster(
                 subscriptionFloor,
                 formerIds,
                 tierMarker,
+                tierClaim,
                 sites);
     }
 
@@ -119,6 +125,7 @@ public record Cluster(
                 subscriptionFloor,
                 formerIds,
                 tierMarker,
+                tierClaim,
                 sites);
     }
 
@@ -134,6 +141,7 @@ public record Cluster(
                 subscriptionFloor,
                 formerIds,
                 tierMarker,
+                tierClaim,
                 sites);
     }
 
@@ -149,6 +157,7 @@ public record Cluster(
                 subscriptionFloor,
                 formerIds,
                 tierMarker,
+                tierClaim,
                 sites);
     }
 
@@ -164,6 +173,7 @@ public record Cluster(
                 value,
                 formerIds,
                 tierMarker,
+                tierClaim,
                 sites);
     }
 
@@ -178,6 +188,23 @@ public record Cluster(
                 nextProducerId,
                 subscriptionFloor,
                 formerIds,
+                value,
+                tierClaim,
+                sites);
+    }
+
+    public Cluster withTierClaim(TierClaim value) {
+        return new Cluster(
+                index,
+                id,
+                featureLevel,
+                settings,
+                metaGroup,
+                nextTopicUid,
+                nextProducerId,
+                subscriptionFloor,
+                formerIds,
+                tierMarker,
                 value,
                 sites);
     }
@@ -194,6 +221,7 @@ public record Cluster(
                 subscriptionFloor,
                 formerIds,
                 tierMarker,
+                tierClaim,
                 value);
     }
 }

@@ -86,6 +86,7 @@ public record MetadataImage(
                     0,
                     List.of(),
                     "",
+                    TierClaim.NONE,
                     Sites.NONE),
             PersistentMap.empty(),
             PersistentMap.empty(),

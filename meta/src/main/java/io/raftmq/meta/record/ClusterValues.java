@@ -3,9 +3,13 @@ package io.raftmq.meta.record;
 import io.raftmq.meta.model.Cluster;
 import io.raftmq.meta.model.ClusterSettings;
 import io.raftmq.meta.model.Sites;
+import io.raftmq.meta.model.TierClaim;
+import io.raftmq.meta.model.TierStamp;
 import io.raftmq.meta.proto.ClusterValue;
 import io.raftmq.meta.proto.MetaGroupChanged;
 import io.raftmq.meta.proto.SettingsChanged;
+import io.raftmq.meta.proto.TierClaimValue;
+import io.raftmq.meta.proto.TierStampValue;
 import io.raftmq.store.Membership;
 import java.util.List;
 
@@ -44,10 +48,41 @@ public final class ClusterValues {
         return new Membership(NodeValues.from(value.getVotersList()), NodeValues.from(value.getLearnersList()));
     }
 
+    public static TierClaimValue of(TierClaim claim) {
+        return TierClaimValue.newBuilder()
+                .setClusterId(claim.clusterId())
+                .addAllIssued(claim.issued().stream().map(ClusterValues::of).toList())
+                .setConfirmed(claim.confirmed())
+                .setInherited(of(claim.inherited()))
+                .build();
+    }
+
+    public static TierClaim from(TierClaimValue value) {
+        return new TierClaim(
+                value.getClusterId(),
+                value.getIssuedList().stream().map(ClusterValues::from).toList(),
+                value.getConfirmed(),
+                from(value.getInherited()));
+    }
+
+    private static TierStampValue of(TierStamp stamp) {
+        return TierStampValue.newBuilder()
+                .setWriter(stamp.writer())
+                .setCounter(stamp.counter())
+                .build();
+    }
+
+    private static TierStamp from(TierStampValue value) {
+        return new TierStamp(value.getWriter(), value.getCounter());
+    }
+
     public static ClusterValue of(Cluster cluster) {
         ClusterValue.Builder value = ClusterValue.newBuilder();
         if (!cluster.sites().equals(Sites.NONE)) {
             value.setSites(SiteValues.of(cluster.sites()));
+        }
+        if (!cluster.tierClaim().equals(TierClaim.NONE)) {
+            value.setTierClaim(of(cluster.tierClaim()));
         }
         return value.setFormat(STATE_FORMAT)
                 .setIndex(cluster.index())
@@ -82,6 +117,7 @@ public final class ClusterValues {
                 value.getSubscriptionFloor(),
                 List.copyOf(value.getFormerIdsList()),
                 value.getTierMarker(),
+                from(value.getTierClaim()),
                 SiteValues.from(value.getSites()));
     }
 }

@@ -130,6 +130,9 @@ public final class FeatureLevel {
     /** From here on the messages of a missing or corrupt archived object can be given up. */
     public static final int LOST_OBJECTS = 5;
 
+    /** From here on a cluster stamps its object store, and so notices a copy of itself or of the store. */
+    public static final int STORE_OWNER = 5;
+
     /** From here on nodes can have a site, and a second site can keep standby copies. */
     public static final int SITES = 4;
 

@@ -32,6 +32,7 @@ public final class RecordLevels {
             case ARCHIVE_PURGED -> FeatureLevel.TIER;
             case USER_CHANGED, USER_DELETED -> FeatureLevel.USERS;
             case NODE_LIMIT_DECLARED -> FeatureLevel.INTEGRITY;
+            case TIER_CLAIMED -> FeatureLevel.STORE_OWNER;
             case TIER_MARKED -> FeatureLevel.TIER;
             case SITES_CHANGED, STANDBYS_TARGETED -> FeatureLevel.SITES;
             case NUMBERS_SKIPPED -> FeatureLevel.RECOVERY;

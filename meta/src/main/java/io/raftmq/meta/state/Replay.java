@@ -76,6 +76,8 @@ final class Replay {
                 draft.cluster(cluster -> cluster.withSettings(ClusterValues.from(record.getSettingsChanged())));
             case META_GROUP_CHANGED ->
                 draft.cluster(cluster -> cluster.withMetaGroup(ClusterValues.from(record.getMetaGroupChanged())));
+            case TIER_CLAIMED ->
+                draft.cluster(cluster -> cluster.withTierClaim(ClusterValues.from(record.getTierClaimed())));
             case TIER_MARKED -> draft.cluster(cluster -> cluster.withTierMarker(record.getTierMarked()));
             case NUMBERS_SKIPPED -> NumberJumps.replay(record.getNumbersSkipped(), draft);
             case NODE_REGISTERED ->

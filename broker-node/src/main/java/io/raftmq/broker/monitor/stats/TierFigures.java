@@ -43,6 +43,8 @@ final class TierFigures {
         if (node.tier().isConfigured()) {
             String failure = node.tier().lastFailure();
             to.setTierFailure(failure.substring(0, Math.min(failure.length(), MAX_FAILURE_CHARS)))
+                    .setTierConflict(node.tier().conflict())
+                    .setTierStore(node.tier().toString())
                     .setTierChunkAgeMs(node.config().startupValues().number(Setting.TIER_CHUNK_AGE))
                     .addAllTierDamagedObjects(node.counters().tier().damaged.described());
         } else if (!image.cluster().tierMarker().isEmpty()

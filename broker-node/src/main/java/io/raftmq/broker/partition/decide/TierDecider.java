@@ -33,6 +33,11 @@ public final class TierDecider {
     private long expiredBelow;
     private long pressedBelow;
 
+    // Where the log could start, and how far the objects were found in the store for that.
+    private long wantedBelow;
+    private long storedBelow;
+    private boolean unconfirmed;
+
     TierDecider(Pipeline pipeline, PartitionState applied, QueueIndex queue) {
         this.pipeline = pipeline;
         this.applied = applied;
@@ -77,7 +82,22 @@ public final class TierDecider {
         return decideCatchUp(nowMs);
     }
 
-    /** Goes on where a body has held back one of the two decisions above. */
+    /** The local copies below this index are due to go, and wait for {@link #confirmStored}; 0 if none do. */
+    public long uncheckedBelow() {
+        return wantedBelow > Math.max(storedBelow, archive.localRaftIndex()) ? wantedBelow : 0;
+    }
+
+    /**
+     * Lets {@link #decideCatchUp} give up the local copies below an index, whose objects were just found in the store.
+     *
+     * @param failed whether the next object was not
+     */
+    public void confirmStored(long belowIndex, boolean failed) {
+        storedBelow = Math.max(storedBelow, belowIndex);
+        unconfirmed = failed;
+    }
+
+    /** Goes on where a body or the check of the objects has held back one of the decisions above. */
     public Decision<Boolean> decideCatchUp(long nowMs) {
         Decision.Refused<Boolean> refused = pipeline.refused();
         if (refused != null || archive.isEmpty()) {
@@ -99,7 +119,9 @@ public final class TierDecider {
             }
             return true;
         });
-        return end[0] == from
+        wantedBelow = end[0];
+        end[0] = Math.min(end[0], storedBelow);
+        return end[0] <= from
                 ? new Decision.Done<>(false)
                 : propose(
                         new TierRecord.KeepLocalFrom(end[0] == target.index() ? target : boundary(end[0])),
@@ -187,7 +209,7 @@ public final class TierDecider {
     CarryPlan planLocalCarry(boolean pressed, long nowMs) {
         long from = archive.localRaftIndex();
         long target = Math.max(applied.head.queueRaftIndex(), Math.max(expiredBelow, pressedBelow));
-        if (target <= from) {
+        if (target <= from || (unconfirmed && uncheckedBelow() > 0)) { // carrying would free nothing
             localCarry.reset();
             return CarryPlan.NOTHING;
         }

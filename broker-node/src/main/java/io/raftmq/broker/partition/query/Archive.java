@@ -78,6 +78,11 @@ public final class Archive {
         return head.archive().dead().chunks() - head.archive().removed().chunks();
     }
 
+    /** The last index of the last dead chunk; 0 if none is listed. */
+    public long deadThrough() {
+        return deadCount() == 0 ? 0 : head.archive().dead().lastIndex();
+    }
+
     /** The size of the live chunks' objects. */
     public long archivedBytes() {
         return head.archive().added().bytes() - head.archive().dead().bytes();

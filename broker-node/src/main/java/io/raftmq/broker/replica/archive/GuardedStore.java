@@ -11,6 +11,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -28,7 +29,8 @@ final class GuardedStore implements ObjectStore {
     private enum Access {
         READ,
         WRITE,
-        DELETE
+        DELETE,
+        STAMP
     }
 
     private interface Request<T> {
@@ -39,6 +41,7 @@ final class GuardedStore implements ObjectStore {
 
     private final @Nullable StoreSettings settings;
     private final StoreMarker marker;
+    private final @Nullable StoreOwner owner;
     private final TierCounters counters;
     private final LongSupplier nanos;
     private final Map<Access, Failure> failures = new ConcurrentSkipListMap<>();
@@ -48,9 +51,16 @@ final class GuardedStore implements ObjectStore {
     private volatile boolean responds;
     private volatile @Nullable Long checkingSince;
 
-    GuardedStore(@Nullable StoreSettings settings, StoreMarker marker, TierCounters counters, LongSupplier nanos) {
+    /** @param owner null for an offline tool, which cannot ask the metadata group */
+    GuardedStore(
+            @Nullable StoreSettings settings,
+            StoreMarker marker,
+            @Nullable StoreOwner owner,
+            TierCounters counters,
+            LongSupplier nanos) {
         this.settings = settings;
         this.marker = marker;
+        this.owner = owner;
         this.counters = counters;
         this.nanos = nanos;
     }
@@ -88,16 +98,27 @@ final class GuardedStore implements ObjectStore {
     void check() throws IOException {
         checkingSince = nanos.getAsLong();
         try {
-            run(Access.READ, store -> {
-                marker.verify(store);
-                return true;
-            });
+            run(Access.READ, this::readMarker);
         } catch (IOException e) {
             responds = false;
             throw e;
         } finally {
             checkingSince = null;
         }
+    }
+
+    void renew() throws IOException {
+        run(Access.STAMP, store -> {
+            Objects.requireNonNull(owner).renew(store);
+            return true;
+        });
+    }
+
+    void claim() throws IOException {
+        run(Access.STAMP, store -> {
+            Objects.requireNonNull(owner).claim(store);
+            return true;
+        });
     }
 
     @Override
@@ -131,7 +152,9 @@ final class GuardedStore implements ObjectStore {
         return run(Access.READ, store -> {
                     ObjectRead read = request.run(store);
                     if (!read.isFound()) {
-                        marker.verify(store);
+                        if (readMarker(store) == StoreOwner.State.STALE) { // the current store may have it
+                            throw new OwnershipException(StoreOwner.State.STALE.describe(this), null);
+                        }
                         read = request.run(store); // it may have been mounted just now
                     }
                     if (read.isRefused()) {
@@ -144,7 +167,12 @@ final class GuardedStore implements ObjectStore {
 
     @Override
     public NavigableMap<String, Long> list(String prefix) throws IOException {
-        return run(Access.READ, store -> whileMounted(store, same -> same.list(prefix)));
+        return run(Access.READ, store -> {
+            requireMounted(store);
+            NavigableMap<String, Long> sizes = store.list(prefix);
+            requireMounted(store);
+            return sizes;
+        });
     }
 
     @Override
@@ -155,17 +183,29 @@ final class GuardedStore implements ObjectStore {
     }
 
     private void change(Access access, Request<Boolean> request) throws IOException {
-        run(access, store -> whileMounted(store, request));
+        run(access, store -> {
+            StoreOwner.State state = readMarker(store);
+            if (state != StoreOwner.State.OWNED) {
+                throw new OwnershipException(state.describe(this), null);
+            }
+            request.run(store);
+            requireMounted(store);
+            return true;
+        });
     }
 
-    private <T> T whileMounted(ObjectStore store, Request<T> request) throws IOException {
-        if (settings != null && settings.isS3()) {
-            return request.run(store);
+    private StoreOwner.State readMarker(ObjectStore store) throws IOException {
+        if (owner != null) {
+            return owner.check(store);
         }
         marker.verify(store);
-        T result = request.run(store);
-        marker.verify(store);
-        return result;
+        return StoreOwner.State.OWNED;
+    }
+
+    private void requireMounted(ObjectStore store) throws IOException {
+        if (settings == null || !settings.isS3()) {
+            marker.verify(store);
+        }
     }
 
     private <T> T run(Access access, Request<T> request) throws IOException {
@@ -182,6 +222,8 @@ final class GuardedStore implements ObjectStore {
                 failures.clear(); // the end of an outage
             }
             return result;
+        } catch (OwnershipException e) {
+            throw e; // not a failure of the store
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             if (e instanceof StoreMarker.WrongStoreException) {
                 verified = false;

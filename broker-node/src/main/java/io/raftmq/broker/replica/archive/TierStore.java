@@ -16,7 +16,10 @@ import io.raftmq.meta.model.Topic;
 import io.raftmq.store.GroupId;
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -35,27 +38,32 @@ public final class TierStore {
     }
 
     private final GuardedStore store;
+    private final @Nullable StoreOwner owner;
     private volatile @Nullable ArchiveCache cache;
     private final Supplier<MetadataImage> image;
     private volatile ObjLongConsumer<GroupId> uploader = (id, index) -> {};
+    private volatile @Nullable Supplier<CompletableFuture<Void>> claimer;
 
-    /** Does not touch the store. Without a registry no marker is written. */
+    /** Does not touch the store. Without a registry no marker is written, and without the metadata group no stamp is checked. */
     public TierStore(
             @Nullable StoreSettings settings,
             TierCounters counters,
             Supplier<MetadataImage> image,
-            @Nullable Registry registry) {
-        this.store = new GuardedStore(settings, new StoreMarker(image, registry), counters, System::nanoTime);
+            @Nullable Registry registry,
+            StoreOwner.@Nullable Metadata metadata) {
+        StoreMarker marker = new StoreMarker(image, registry);
+        this.owner = metadata == null ? null : new StoreOwner(marker, metadata);
+        this.store = new GuardedStore(settings, marker, owner, counters, System::nanoTime);
         this.image = image;
     }
 
     /** For offline tools. */
     public static TierStore open(BrokerConfig config, TierCounters counters, Supplier<MetadataImage> image) {
-        return new TierStore(config.startupValues().tierStore(), counters, image, null);
+        return new TierStore(config.startupValues().tierStore(), counters, image, null, null);
     }
 
     public static TierStore none() {
-        return new TierStore(null, new TierCounters(), () -> MetadataImage.EMPTY, null);
+        return new TierStore(null, new TierCounters(), () -> MetadataImage.EMPTY, null, null);
     }
 
     public boolean isConfigured() {
@@ -85,6 +93,36 @@ public final class TierStore {
         return store.isAvailable();
     }
 
+    /** Whether the store is available, and was this cluster's at the last check. */
+    public boolean isWritable() {
+        return isAvailable() && whyReadOnly().isEmpty();
+    }
+
+    /** After a start, deletions also wait until the cluster has renewed its stamp. */
+    public boolean mayDelete() {
+        return isVerified() && owner != null && owner.mayDelete();
+    }
+
+    /** Empty while this cluster owns the store. */
+    public String whyReadOnly() {
+        return describeIf(state -> state != StoreOwner.State.OWNED);
+    }
+
+    /** As {@link #whyReadOnly}, but only for causes that need an operator. */
+    public String conflict() {
+        return describeIf(StoreOwner.State::isConflict);
+    }
+
+    private String describeIf(Predicate<StoreOwner.State> wanted) {
+        StoreOwner.State state = owner == null ? StoreOwner.State.OWNED : owner.state();
+        return wanted.test(state) ? state.describe(store) : "";
+    }
+
+    /** Whether an operator's text names this store. */
+    public boolean isAt(String location) {
+        return location.replaceFirst("/$", "").equals(toString().replaceFirst("/$", ""));
+    }
+
     /** Empty while the store works. */
     public String lastFailure() {
         return store.lastFailure();
@@ -100,6 +138,25 @@ public final class TierStore {
         store.check();
     }
 
+    /** One round of {@link StoreOwner#renew}. Blocks. */
+    public void renew() throws IOException {
+        store.renew();
+    }
+
+    /** Makes this cluster the owner. Only on the metadata leader, and on the thread that renews. Blocks. */
+    public void claim() throws IOException {
+        store.claim();
+    }
+
+    /** Has that thread run {@link #claim}. */
+    public CompletableFuture<Void> requestClaim() {
+        return Objects.requireNonNull(claimer).get();
+    }
+
+    public void onClaim(Supplier<CompletableFuture<Void>> listener) {
+        claimer = listener;
+    }
+
     /** Has a partition that is led here upload its unarchived messages, whatever their size and age. Does not block. */
     public void uploadNow(GroupId id) {
         uploadNow(id, Long.MAX_VALUE);
@@ -108,6 +165,11 @@ public final class TierStore {
     /** The same, unless the archive has reached an index by then. */
     public void uploadNow(GroupId id, long throughIndex) {
         uploader.accept(id, throughIndex);
+    }
+
+    /** Has a partition that is led here check the objects whose local copies are to be freed. Does not block. */
+    public void checkNow(GroupId id) {
+        uploadNow(id, 1); // any archive has reached that index
     }
 
     public void onUploadNow(ObjLongConsumer<GroupId> listener) {
@@ -173,6 +235,17 @@ public final class TierStore {
                 new Chunk.Origin(cluster, id.topicUid()));
         store.put(key(id, chunk), encoded.content().array(), encoded.content().limit());
         return chunk;
+    }
+
+    /** Stores a listed chunk again. Returns false if the writer's entries do not give the same object. Blocks. */
+    public boolean putAgain(GroupId id, Chunk chunk, ChunkWriter writer) throws IOException {
+        ChunkFormat.Encoded encoded = writer.finish(format(id, chunk));
+        boolean same = encoded.chunk().equals(describe(chunk));
+        if (same) {
+            store.put(
+                    key(id, chunk), encoded.content().array(), encoded.content().limit());
+        }
+        return same;
     }
 
     /** The store's location; empty if none is set. */

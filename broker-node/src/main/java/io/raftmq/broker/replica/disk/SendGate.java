@@ -77,7 +77,8 @@ public final class SendGate {
         } else if (lacking <= voters.size() / 2) {
             return null;
         }
-        boolean soon = uploads && tier.lastFailure().isEmpty();
+        boolean soon =
+                uploads && tier.lastFailure().isEmpty() && tier.conflict().isEmpty();
         String cause = soon
                 ? "its uploads to the object store are behind"
                 : uploads

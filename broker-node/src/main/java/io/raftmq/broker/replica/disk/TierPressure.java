@@ -121,6 +121,7 @@ final class TierPressure {
         }
         if (below > 0 && tier.isVerified()) {
             leader.whileLeading(new LocalTrim(below)::apply);
+            tier.checkNow(leader.id());
         }
     }
 

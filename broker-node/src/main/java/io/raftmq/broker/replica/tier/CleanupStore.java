@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The store and the settings that all cleanup on a node uses. */
-record CleanupStore(ObjectStore objects, TierCounters counters, long roundMs, long deleteDelayMs) {
+record CleanupStore(ObjectStore objects, TierCounters counters, long roundMs, DeletionDelay delay) {
     /** Limits the work for one partition or deleted topic before the others have their turn. */
     static final int STEP = 200;
 
@@ -29,6 +29,6 @@ record CleanupStore(ObjectStore objects, TierCounters counters, long roundMs, lo
     Backoff listings() {
         return new Backoff(
                 roundMs,
-                Math.min(TimeUnit.DAYS.toMillis(1), Math.max(deleteDelayMs, ROUNDS_BETWEEN_LISTINGS * roundMs)));
+                Math.min(TimeUnit.DAYS.toMillis(1), Math.max(delay.millis(), ROUNDS_BETWEEN_LISTINGS * roundMs)));
     }
 }

@@ -1,11 +1,11 @@
 package io.raftmq.broker.replica.tier;
 
-import io.raftmq.broker.partition.decide.TierDecider;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.model.tier.DeadChunk;
 import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.replica.archive.TierStore;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -27,30 +27,43 @@ final class PartitionCleanup {
     /** The objects above the archive's end at the last listing. */
     private Set<String> uncommitted = Set.of();
 
+    /** The orphans of the last listing that were not yet due. */
+    private final List<String> waiting = new ArrayList<>();
+
     PartitionCleanup(ArchiveLeader leader, CleanupStore store, String ownPrefix, LongConsumer uploadNow, long nowMs) {
         this.leader = leader;
         this.store = store;
         this.ownPrefix = ownPrefix;
         this.uploadNow = uploadNow;
         listings = store.listings();
-        deleteFromMs = nowMs + Math.min(HOLD_RENEWAL_MS, store.deleteDelayMs());
+        deleteFromMs = nowMs + Math.min(HOLD_RENEWAL_MS, store.delay().millis());
     }
 
     /** Returns whether more is due now. */
     boolean run(long nowMs) throws IOException, ArchiveLeader.Unavailable, InterruptedException {
-        boolean more = leader.commit(TierDecider::decideMarkDead);
-        if (nowMs >= deleteFromMs) {
-            more |= deleteExpired();
-        }
-        if (listings.isDue(nowMs) && !deleteOrphans()) {
+        long due = expiredThrough(nowMs);
+        boolean more = due > 0 && nowMs >= deleteFromMs && deleteExpired(due);
+        boolean list = listings.isDue(nowMs)
+                || waiting.stream().anyMatch(key -> store.delay().isDue(key, nowMs));
+        if (list && !deleteOrphans(nowMs)) {
             listings.done(nowMs);
         }
         return more;
     }
 
-    private boolean deleteExpired() throws IOException, ArchiveLeader.Unavailable, InterruptedException {
+    /** The last index of the dead chunks that have waited, or 0. */
+    private long expiredThrough(long nowMs) throws ArchiveLeader.Unavailable, InterruptedException {
+        long dead = leader.read((archive, groupMs) -> archive.deadThrough());
+        if (dead == 0) {
+            store.delay().forget(ownPrefix);
+            return 0;
+        }
+        return store.delay().dueThrough(ownPrefix, dead, nowMs);
+    }
+
+    private boolean deleteExpired(long dueThrough) throws IOException, ArchiveLeader.Unavailable, InterruptedException {
         List<Chunk> due = leader.read((archive, nowMs) -> archive.deadChunks(0, CleanupStore.STEP).stream()
-                .takeWhile(dead -> archive.deadForMs(dead, nowMs) >= store.deleteDelayMs())
+                .takeWhile(dead -> dead.chunk().lastIndex() <= dueThrough)
                 .map(DeadChunk::chunk)
                 .toList());
         if (due.isEmpty() || leader.isHeld()) {
@@ -67,27 +80,35 @@ final class PartitionCleanup {
     }
 
     /** Returns whether to look again in the next round. */
-    private boolean deleteOrphans() throws IOException, ArchiveLeader.Unavailable, InterruptedException {
+    private boolean deleteOrphans(long nowMs) throws IOException, ArchiveLeader.Unavailable, InterruptedException {
         List<String> keys = store.chunkKeys(ownPrefix);
+        waiting.clear();
         if (keys.isEmpty()) {
             return false;
         }
         leader.readBarrier();
         for (int i = 0; i < keys.size(); i += CleanupStore.STEP) {
             List<String> page = keys.subList(i, Math.min(keys.size(), i + CleanupStore.STEP));
-            for (String key : leader.read((archive, nowMs) ->
+            for (String key : leader.read((archive, groupMs) ->
                     page.stream().filter(each -> isOrphan(each, archive)).toList())) {
-                delete(key);
+                if (store.delay().isDue(key, nowMs)) {
+                    delete(key);
+                    store.delay().forget(key);
+                } else {
+                    waiting.add(key);
+                }
             }
         }
         return repeatInterruptedUpload(keys);
     }
 
-    /** An unlisted object that starts within the archive can never be committed. */
+    /** An unlisted object that starts within the archive can never be committed, except to replace a chunk with the same entries. */
     private boolean isOrphan(String key, Archive archive) {
         long first = TierStore.firstIndexOf(key);
         Chunk listed = archive.listedChunkOf(first);
-        return first <= archive.archivedTo() && (listed == null || !key.equals(TierStore.key(leader.id(), listed)));
+        return first <= archive.archivedTo()
+                && (listed == null
+                        || !key.matches(".*/log-" + listed.firstIndex() + "-" + listed.lastIndex() + "-[0-9a-f]+"));
     }
 
     /** An object above the archive's end must stay until an upload passes it. None would come if the partition is idle or its tier is off. */

@@ -1,9 +1,11 @@
 package io.raftmq.broker.replica.tier;
 
+import io.raftmq.broker.metrics.DamagedObjects;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Outcome;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.query.Archive;
+import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.meta.model.LocalRetention;
@@ -12,7 +14,6 @@ import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 
 /**
  * Archives one partition while it is led here, and applies its local retention. A chunk is read while earlier ones are still being
@@ -23,10 +24,11 @@ final class PartitionUploader {
     private static final long MAX_PAUSE_MS = 5_000;
 
     /** What all partitions of a node share. */
-    record Shared(UploadPool pool, ChunkPolicy policy, long retentionCheckMs, BooleanSupplier storeResponds) {}
+    record Shared(UploadPool pool, ChunkPolicy policy, long retentionCheckMs, TierStore tier, DamagedObjects damaged) {}
 
     private final PartitionRuntime partition;
     private final Shared node;
+    private final LocalRelease release;
     private final AtomicLong urgentTo = new AtomicLong();
     private volatile LocalRetention local = LocalRetention.OFF;
     private volatile long nextCheckNanos = System.nanoTime();
@@ -52,6 +54,7 @@ final class PartitionUploader {
     PartitionUploader(PartitionRuntime partition, Shared node) {
         this.partition = partition;
         this.node = node;
+        release = new LocalRelease(partition, node);
     }
 
     void stop() {
@@ -96,8 +99,10 @@ final class PartitionUploader {
         }
         if (leader.nowMs() >= retentionAtMs) {
             retentionAtMs = leader.nowMs() + node.retentionCheckMs();
+            release.repair(leader);
             keepLocal(leader);
         }
+        release.advance(leader);
         checkWithin(retentionAtMs - leader.nowMs());
         advance(leader);
     }
@@ -141,12 +146,12 @@ final class PartitionUploader {
         if (!due || first > partition.status().appliedIndex()) {
             return;
         }
-        if (node.storeResponds().getAsBoolean()) {
+        if (node.tier().isWritable()) {
             Upload upload = new Upload(partition, first, () -> partition.whileLeading(this::advance));
             inFlight.add(upload);
             node.pool().submit(upload);
         } else {
-            checkWithin(TierService.RECHECK_MS);
+            checkWithin(StoreWatch.RECHECK_MS);
         }
     }
 
@@ -183,16 +188,9 @@ final class PartitionUploader {
     /** Not during an outage: the local copy is then the only one that consumers can read. */
     private void keepLocal(LeaderContext leader) {
         LocalRetention keep = local;
-        if (keep.isOn()
-                && node.storeResponds().getAsBoolean()
-                && leader.leader().tier().decideKeepLocal(keep.ms(), keep.bytes(), leader.nowMs())
-                        instanceof Decision.Await<Boolean> step
-                && step.answer()) {
-            step.entry().whenSettled(outcome -> {
-                if (outcome == Outcome.APPLIED) {
-                    partition.whileLeading(this::keepLocal);
-                }
-            });
+        if (keep.isOn() && node.tier().isWritable()) {
+            leader.leader().tier().decideKeepLocal(keep.ms(), keep.bytes(), leader.nowMs());
+            release.advance(leader);
         }
     }
 

@@ -6,6 +6,8 @@ import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.metrics.TierCounters;
 import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.runtime.Partitions;
+import io.raftmq.client.objectstore.DirectoryStore;
+import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.ArchivePurgedRequest;
 import io.raftmq.meta.runtime.MetadataService;
@@ -25,6 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class TierCleanup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TierCleanup.class);
     private static final long WARNING_INTERVAL_MS = TimeUnit.MINUTES.toMillis(5);
+    private static final long SAVE_INTERVAL_MS = TimeUnit.MINUTES.toMillis(1);
 
     private interface Step {
         /** Returns whether more is due now. */
@@ -35,11 +38,13 @@ public final class TierCleanup implements AutoCloseable {
     private final Partitions partitions;
     private final MetadataService meta;
     private final CleanupStore store;
+    private final ObjectStore dataDir;
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
             1, new DefaultThreadFactory("tier-cleanup", true), new ThreadPoolExecutor.DiscardPolicy());
 
     private final Map<Leadership, PartitionCleanup> cleanups = new HashMap<>();
     private final Map<Long, TopicPurge> purges = new HashMap<>();
+    private final Backoff saves = new Backoff(SAVE_INTERVAL_MS, SAVE_INTERVAL_MS);
     private final Backoff warnings = new Backoff(WARNING_INTERVAL_MS, WARNING_INTERVAL_MS);
 
     public TierCleanup(
@@ -47,26 +52,47 @@ public final class TierCleanup implements AutoCloseable {
         this.tier = tier;
         this.partitions = partitions;
         this.meta = meta;
+        dataDir = new DirectoryStore(config.dataDir());
         store = new CleanupStore(
                 tier.objects(),
                 counters,
                 config.limits().retentionCheck().toMillis(),
-                config.startupValues().number(Setting.TIER_DELETE_DELAY));
+                new DeletionDelay(config.startupValues().number(Setting.TIER_DELETE_DELAY)));
     }
 
     public void start() {
+        try {
+            store.delay().load(dataDir, nowMs());
+        } catch (IOException e) {
+            LOG.warn(
+                    "tiered storage: tier.delete.delay starts again, since {} cannot be read: {}",
+                    DeletionDelay.FILE,
+                    e.getMessage());
+        }
         thread.execute(this::round);
     }
 
     private void round() {
         boolean more = false;
         try {
-            if (tier.isVerified()) {
+            if (tier.mayDelete()) {
                 more = cleanPartitions();
                 more |= purgeTopics();
             }
+            if (saves.isDue(nowMs())) {
+                saves.done(nowMs());
+                saveWaits();
+            }
         } finally {
             var unused = thread.schedule(this::round, more ? 0 : store.roundMs(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void saveWaits() {
+        try {
+            store.delay().save(dataDir, nowMs());
+        } catch (IOException e) {
+            LOG.warn("tiered storage: cannot save how long deletions have waited: {}", e.getMessage());
         }
     }
 
@@ -86,7 +112,9 @@ public final class TierCleanup implements AutoCloseable {
     }
 
     private boolean purgeTopics() {
-        Map<Long, Integer> deleted = meta.isLeader() ? meta.image().deletedArchives() : Map.of();
+        Map<Long, Integer> deleted = new HashMap<>(meta.image().deletedArchives());
+        // Followers wait too, so that a new leader need not start again.
+        deleted.keySet().removeIf(uid -> !store.delay().isDue("topic-" + uid, nowMs()) || !meta.isLeader());
         purges.keySet().removeIf(uid -> !deleted.containsKey(uid));
         boolean more = false;
         for (Map.Entry<Long, Integer> topic : deleted.entrySet()) {

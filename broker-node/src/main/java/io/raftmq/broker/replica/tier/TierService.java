@@ -8,22 +8,16 @@ import io.raftmq.broker.metrics.TierCounters;
 import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Partitions;
-import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.proto.TierMarker;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
-import io.raftmq.meta.record.FeatureLevel;
+import io.raftmq.meta.runtime.MetadataService;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.threads.Periodic;
-import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -34,10 +28,6 @@ import org.slf4j.LoggerFactory;
 
 /** Watches the store, and runs an uploader for each tiered partition that is led here. Exists only if a store is set. */
 public final class TierService implements AutoCloseable {
-    /** How often a failing store is checked, and a working one. */
-    static final long RECHECK_MS = 500;
-
-    private static final long CHECK_MS = 10_000;
     private static final long TICK_MS = 100;
 
     /** Ticks slow down on a node that leads very many tiered partitions. */
@@ -47,6 +37,7 @@ public final class TierService implements AutoCloseable {
 
     private final TierStore tier;
     private final Partitions partitions;
+    private final StoreWatch watch;
     private final Supplier<MetadataImage> image;
     private final PartitionUploader.Shared shared;
     private final Map<GroupId, Long> urgent = new ConcurrentHashMap<>();
@@ -59,10 +50,6 @@ public final class TierService implements AutoCloseable {
     private MetadataImage seen = MetadataImage.EMPTY;
     private List<Topic> tiered = List.of();
 
-    private boolean responds;
-    private boolean warned;
-    private long checkedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(CHECK_MS);
-
     public TierService(
             BrokerConfig config,
             TierStore tier,
@@ -73,6 +60,7 @@ public final class TierService implements AutoCloseable {
         this.tier = tier;
         this.partitions = partitions;
         this.image = image;
+        watch = new StoreWatch(tier, image, config.limits().retentionCheck().toMillis());
         ChunkPolicy policy = new ChunkPolicy(
                 (int) config.startupValues().number(Setting.TIER_CHUNK_BYTES),
                 config.startupValues().number(Setting.TIER_CHUNK_AGE));
@@ -80,59 +68,22 @@ public final class TierService implements AutoCloseable {
                 new UploadPool(log, tier, policy, counters),
                 policy,
                 config.limits().retentionCheck().toMillis(),
-                tier::isAvailable);
+                tier,
+                counters.damaged);
     }
 
     /** The store of a running node, whose marker is recorded in the metadata. */
     public static TierStore store(
-            BrokerConfig config, TierCounters counters, Supplier<MetadataImage> image, MetadataForwarder metadata) {
-        return new TierStore(config.startupValues().tierStore(), counters, image, key -> {
-            try {
-                return metadata.call(
-                                ApiKey.MARK_TIER,
-                                TierMarker.newBuilder().setKey(key).build())
-                        .get()
-                        .getKey();
-            } catch (ExecutionException e) {
-                throw new IOException(
-                        "cannot record the store's marker in the metadata: "
-                                + metadata.failure(Objects.requireNonNull(e.getCause()))
-                                        .getMessage(),
-                        e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted");
-            }
-        });
+            BrokerConfig config, TierCounters counters, MetadataService meta, MetadataForwarder forwarder) {
+        StoreMetadata metadata = new StoreMetadata(config.nodeId(), meta, forwarder);
+        return new TierStore(config.startupValues().tierStore(), counters, meta::image, metadata, metadata);
     }
 
     public void start() {
         tier.onUploadNow((id, index) -> urgent.merge(id, index, Math::max));
+        tier.onClaim(watch::requestClaim);
         timer.execute(this::tick);
-        Periodic.start(timer, this::watchStore, 0, TICK_MS, TimeUnit.MILLISECONDS);
-    }
-
-    private void watchStore() {
-        long intervalMs = responds && tier.lastFailure().isEmpty() ? CHECK_MS : RECHECK_MS;
-        if (image.get().featureLevel() < FeatureLevel.TIER
-                || System.nanoTime() - checkedNanos < TimeUnit.MILLISECONDS.toNanos(intervalMs)) {
-            return;
-        }
-        try {
-            tier.verify();
-            if (!responds) {
-                LOG.info("tiered storage: the store {} is ready", tier);
-            }
-            responds = true;
-            warned = false;
-        } catch (IOException | RuntimeException e) {
-            if (!warned && !timer.isShutdown()) {
-                LOG.warn("tiered storage: uploads and local retention are paused: {}", e.getMessage());
-            }
-            responds = false;
-            warned = true;
-        }
-        checkedNanos = System.nanoTime();
+        Periodic.start(timer, watch, 0, TICK_MS, TimeUnit.MILLISECONDS);
     }
 
     private void tick() {

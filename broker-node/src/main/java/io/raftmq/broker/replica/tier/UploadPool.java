@@ -5,7 +5,9 @@ import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.model.tier.ChunkRow;
 import io.raftmq.broker.replica.archive.ChunkEntries;
 import io.raftmq.broker.replica.archive.TierStore;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.client.objectstore.ChunkWriter;
+import io.raftmq.store.GroupId;
 import io.raftmq.store.Tombstone;
 import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.raft.ReplicaExport;
@@ -19,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +45,18 @@ final class UploadPool implements AutoCloseable {
         }
     }
 
+    private record Check(UploadPool pool, PartitionRuntime partition, List<Chunk> chunks, IntConsumer done)
+            implements Runnable {
+        @Override
+        public void run() {
+            done.accept(pool.countStored(partition, chunks));
+        }
+    }
+
     private final RaftStore log;
     private final TierStore tier;
     private final TierCounters counters;
+    private final ChunkKeeper keeper;
     private final ThreadPoolExecutor threads;
 
     @SuppressWarnings("ThreadLocalUsage") // only this pool's threads use it, and an idle one ends
@@ -58,6 +71,7 @@ final class UploadPool implements AutoCloseable {
         this.log = log;
         this.tier = tier;
         this.counters = counters;
+        keeper = new ChunkKeeper(tier, counters, this::readAgain);
         writers = ThreadLocal.withInitial(() -> new ChunkWriter(policy.bytes()));
         int count = policy.concurrency(Runtime.getRuntime().maxMemory());
         threads = IdlePools.create("tier-upload", count, 30);
@@ -72,13 +86,21 @@ final class UploadPool implements AutoCloseable {
         threads.execute(new Task(this, upload));
     }
 
+    /** @param done takes how many of the chunks, from the first on, are in the store */
+    void ensureStored(PartitionRuntime partition, List<Chunk> chunks, IntConsumer done) {
+        threads.execute(new Check(this, partition, chunks, done));
+    }
+
     /** Keeps the queue bounded while the store blocks all threads and leaders change. */
     void purge() {
         for (Runnable queued : threads.getQueue()) {
-            Upload upload = ((Task) queued).upload();
-            if (!upload.isWanted()) {
-                upload.abandoned = true;
+            if (queued instanceof Task task && !task.upload().isWanted()) {
+                task.upload().abandoned = true;
                 threads.remove(queued);
+            } else if (queued instanceof Check check
+                    && !check.partition().status().leads()
+                    && threads.remove(queued)) {
+                check.done().accept(0);
             }
         }
     }
@@ -131,13 +153,56 @@ final class UploadPool implements AutoCloseable {
         }
     }
 
+    private int countStored(PartitionRuntime partition, List<Chunk> chunks) {
+        int found = 0;
+        try {
+            while (found < chunks.size()
+                    && partition.status().leads()
+                    && keeper.ensureStored(partition.id(), chunks.get(found))) {
+                found++;
+            }
+        } catch (IOException | RuntimeException e) {
+            if (!threads.isShutdown() && mayWarn()) {
+                LOG.warn(
+                        "group {}: local copies are kept, since their objects cannot be checked: {}",
+                        partition.id(),
+                        e.toString());
+            }
+        }
+        return found;
+    }
+
+    private @Nullable ChunkWriter readAgain(GroupId id, Chunk chunk) {
+        reading.readLock().lock();
+        try (ReplicaExport export = threads.isShutdown() ? null : log.export(id).orElse(null)) {
+            if (export == null
+                    || log.group(id)
+                            .filter(group -> group.firstIndex() <= chunk.firstIndex())
+                            .isEmpty()) {
+                return null;
+            }
+            ChunkWriter writer = new ChunkWriter(Math.toIntExact(chunk.size()));
+            export.readRange(chunk.firstIndex(), chunk.lastIndex(), record -> writer.add(ChunkEntries.of(record)));
+            return writer;
+        } finally {
+            reading.readLock().unlock();
+        }
+    }
+
+    private boolean mayWarn() {
+        boolean due = System.nanoTime() - nextWarningNanos >= 0;
+        if (due) {
+            nextWarningNanos = System.nanoTime() + WARNING_PAUSE_NANOS;
+        }
+        return due;
+    }
+
     private void failed(Upload upload, Exception cause) {
         if (threads.isShutdown() || !upload.isWanted()) {
             return;
         }
         counters.uploadFailures.increment();
-        if (System.nanoTime() - nextWarningNanos >= 0) {
-            nextWarningNanos = System.nanoTime() + WARNING_PAUSE_NANOS;
+        if (mayWarn()) {
             LOG.warn(
                     "group {}: the upload from entry {} failed and will be retried: {}",
                     upload.partition.id(),

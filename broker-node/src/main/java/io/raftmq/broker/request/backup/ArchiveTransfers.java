@@ -105,6 +105,9 @@ final class ArchiveTransfers {
         try {
             if (verify) {
                 tier.verify();
+                String readOnly = tier.whyReadOnly();
+                InvalidRequestException.require(
+                        readOnly.isEmpty(), "node " + nodeId + " cannot write to its tier.store: " + readOnly);
             }
         } catch (IOException e) { // Nothing has changed yet, so the operator is told at once.
             throw new IllegalArgumentException("node " + nodeId + " cannot use its tier.store: " + e.getMessage(), e);

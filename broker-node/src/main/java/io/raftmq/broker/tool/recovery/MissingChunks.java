@@ -4,7 +4,6 @@ import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.replica.archive.ChunkEntries;
 import io.raftmq.broker.replica.archive.TierStore;
-import io.raftmq.client.objectstore.ChunkFormat;
 import io.raftmq.client.objectstore.ChunkWriter;
 import io.raftmq.client.wire.proto.RecoveryGroup;
 import io.raftmq.client.wire.proto.RecoveryPlan;
@@ -74,9 +73,7 @@ final class MissingChunks {
             LOG.warn("the object {} is missing from {}, and cannot be rebuilt: {}", key, tier, e.getMessage());
             return;
         }
-        ChunkFormat.Encoded encoded = writer.finish(TierStore.format(id, chunk));
-        if (encoded.chunk().equals(TierStore.describe(chunk))) {
-            tier.objects().put(key, encoded.content().array(), encoded.content().limit());
+        if (tier.putAgain(id, chunk, writer)) {
             LOG.info("the object {} was missing from {}, and has been rebuilt from the log", key, tier);
         } else {
             LOG.warn("the object {} is missing from {}, and some of its entries were given up", key, tier);

@@ -51,6 +51,13 @@ final class ClusterRoutes {
                                         in.integer("featureLevel", 1, Integer.MAX_VALUE),
                                         in.flagIfGiven("autoCreateTopics"),
                                         in.integer("defaultPartitions", 1, 10_000))));
+        api.change("claimStore", "POST", "/cluster/claim-store", "Makes this cluster the owner of its object store")
+                .with("!store", "The nodes' tier.store")
+                .returns(ClusterJson.CLAIMED_STORE, in -> {
+                    String store = in.required("store");
+                    in.admin().claimStore(store);
+                    return store;
+                });
         api.observe("listAuditLog", "/cluster/audit-log", "Lists administrative changes, newest first")
                 .returnsPage(ClusterJson.AUDIT_ENTRY, ClusterRoutes::auditLog);
         api.observe("listClients", "/clients", "Lists the connected clients")

@@ -11,6 +11,7 @@ import io.raftmq.client.objectstore.KeySettings;
 import io.raftmq.client.objectstore.ObjectStore;
 import io.raftmq.client.objectstore.StoreSettings;
 import io.raftmq.client.wire.BackupEntry;
+import io.raftmq.meta.model.Cluster;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.GroupId;
 import java.io.IOException;
@@ -142,10 +143,18 @@ class TierStoreTest {
     }
 
     private TierStore node(String cluster, String store, TierStore.@Nullable Registry registry) {
+        Cluster empty = MetadataImage.EMPTY.cluster();
+        MetadataImage image =
+                imageOf((cluster.equals("recovered") ? empty.withId("a").retiringId() : empty).withId(cluster));
+        StoreSettings settings = new StoreSettings(
+                dir.resolve(store).toString(), "", "", "auto", new KeySettings(null, null, null, null), Duration.ZERO);
+        return new TierStore(settings, new TierCounters(), () -> image, registry, null);
+    }
+
+    static MetadataImage imageOf(Cluster cluster) {
         MetadataImage none = MetadataImage.EMPTY;
-        MetadataImage image = new MetadataImage(
-                (cluster.equals("recovered") ? none.cluster().withId("a").retiringId() : none.cluster())
-                        .withId(cluster),
+        return new MetadataImage(
+                cluster,
                 none.nodes(),
                 none.incarnations(),
                 none.topics(),
@@ -156,8 +165,5 @@ class TierStoreTest {
                 none.groupSettings(),
                 none.quotas(),
                 none.users());
-        StoreSettings settings = new StoreSettings(
-                dir.resolve(store).toString(), "", "", "auto", new KeySettings(null, null, null, null), Duration.ZERO);
-        return new TierStore(settings, new TierCounters(), () -> image, registry);
     }
 }

@@ -16,7 +16,7 @@ class CleanupTest {
     private static final long ROUND = 30_000;
 
     private final FakeArchive fake = new FakeArchive();
-    private final CleanupStore store = new CleanupStore(fake, new TierCounters(), ROUND, DAY);
+    private final CleanupStore store = new CleanupStore(fake, new TierCounters(), ROUND, new DeletionDelay(DAY));
     private int uploadsAsked;
     private PartitionCleanup cleanup = newLeader();
 
@@ -51,6 +51,21 @@ class CleanupTest {
         runAfter(0);
         assertThat(fake.objects).containsOnlyKeys(live);
         assertThat(deadRows()).isZero();
+    }
+
+    @Test
+    void aClockThatJumpsDoesNotShortenTheDelay() throws Exception {
+        fake.upload(FakeArchive.OWN);
+        fake.archive();
+        fake.expireAll();
+        long running = fake.partition.now;
+        cleanup.run(running);
+
+        fake.partition.now += 365 * DAY;
+        cleanup.run(running + DAY - 1);
+        assertThat(fake.objects).hasSize(2);
+        cleanup.run(running + DAY);
+        assertThat(fake.objects).isEmpty();
     }
 
     @Test
@@ -92,6 +107,9 @@ class CleanupTest {
         List.of(listed + "-1.tmp", inFlight + "-2.tmp", unrelated).forEach(key -> fake.put(key, new byte[1]));
 
         runAfter(0);
+        runAfter(DAY - 1);
+        assertThat(fake.objects).hasSize(7);
+        runAfter(1);
 
         assertThat(fake.objects).containsOnlyKeys(foreign, listed, inFlight, inFlight + "-2.tmp", unrelated);
     }
@@ -102,6 +120,8 @@ class CleanupTest {
         fake.afterListing = () -> fake.archive(chunk);
 
         runAfter(0);
+        fake.afterListing = () -> {};
+        runAfter(DAY);
 
         assertThat(fake.objects).containsOnlyKeys(FakeArchive.key(chunk));
     }
@@ -128,6 +148,7 @@ class CleanupTest {
 
         String repeated = fake.archive();
         runAfter(ROUND);
+        runAfter(DAY);
 
         assertThat(fake.objects).containsOnlyKeys(repeated);
         assertThat(uploadsAsked).isOne();

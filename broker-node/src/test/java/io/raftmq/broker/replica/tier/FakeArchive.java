@@ -69,6 +69,7 @@ final class FakeArchive implements ArchiveLeader, ObjectStore {
     void expireAll() {
         partition.now += 2;
         partition.committed(partition.leader.decideTrim(new Retention(1, -1, 0), Map::of, partition.now));
+        commit(TierDecider::decideMarkDead);
     }
 
     @Override

@@ -29,6 +29,9 @@ public final class ClusterJson {
     private record Member(
             ClusterDescription.Node node, @Nullable String version) {}
 
+    public static final Shape<String> CLAIMED_STORE =
+            new Shape<String>("ClaimedStore").with("store", TEXT, store -> store);
+
     private static final Shape<Member> NODE = new Shape<Member>("Node")
             .with("id", INT, each -> each.node().id())
             .with("alive", BOOL, each -> each.node().alive())

@@ -147,7 +147,9 @@ final class Problems {
     private void checkTier(NodeReport report, String link, long nowMs) {
         int id = report.getNodeId();
         int overdue = TierChecks.overdue(report, nowMs).size();
-        if (!report.getTierFailure().isEmpty()) {
+        if (!report.getTierConflict().isEmpty()) {
+            add(Tone.BAD, label("problem.tierOwner", id, report.getTierConflict()), link, "problem.tierOwnerAdvice");
+        } else if (!report.getTierFailure().isEmpty()) {
             add(Tone.WARN, label("problem.tierStore", id, report.getTierFailure()), link, "problem.tierStoreAdvice");
         } else if (overdue > 0) {
             add(Tone.WARN, label("problem.tierLag", id, overdue), link, "problem.tierLagAdvice");

@@ -119,7 +119,7 @@ record ClusterChecks(Cluster cluster) {
                 CATCH_UP_SECONDS, () -> assertThat(cluster.store.keys("")).allMatch(key -> key.startsWith("marker/")));
     }
 
-    private TierProbe probe() {
+    TierProbe probe() {
         return new TierProbe(
                 cluster.admin(), cluster.running().stream().map(cluster::http).toList(), cluster.store);
     }

@@ -65,6 +65,12 @@ final class History implements AutoCloseable {
                 }));
         timeline.require("the comparison of replicas", checks::compareReplicas);
         timeline.require("the check of the object store", checks::awaitNoOrphans);
+        if (plan.tier()) {
+            timeline.require(
+                    "lost objects and a clone",
+                    () -> timeline.record(
+                            "lost objects and a clone", Effect.FAULT, new StoreFaults(cluster, checks.probe())::run));
+        }
     }
 
     private void start() throws Exception {
