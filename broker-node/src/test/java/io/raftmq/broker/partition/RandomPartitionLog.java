@@ -97,6 +97,9 @@ final class RandomPartitionLog {
             if (step % 4 == 0 && 4 * step / steps % 2 == 1) {
                 new TestTier(p).act(random);
             }
+            if (step % 250 == 249) {
+                changeClocks(step / 250);
+            }
             if (step % 100 == 0) {
                 p.leader.decideDormancy(false, p.now);
             }
@@ -175,6 +178,17 @@ final class RandomPartitionLog {
         }
     }
 
+    /** Ends the grace period, and then makes a gap, a step back or a step forward. */
+    private void changeClocks(int round) {
+        p.leader.time().countGrace(0, p.now);
+        if (round % 3 == 0) {
+            p.now += 70_000;
+            p.leader.time().gap(p.now - 70_000, p.now, p.now);
+        } else {
+            p.leader.time().step(round % 3 == 1 ? -30_000 : 30_000, p.now);
+        }
+    }
+
     private void produce() {
         int producer = random.nextInt(sequences.length);
         long sequence = sequences[producer];
@@ -182,7 +196,10 @@ final class RandomPartitionLog {
         Decision<Produced> decision = switch (random.nextInt(10)) {
             case 0 -> sequenced(producer, TestBatches.of(1 + producer, 0, sequence, 2));
             case 1 -> sequenced(producer, TestBatches.keyed(1 + producer, sequence, key(), key()));
-            case 2 -> sendHeld(HeldBatches.timed(due, due, due + 5_000), null);
+            case 2 ->
+                sendHeld(
+                        HeldBatches.timed(due, due, due + 5_000).withDelays(List.of(0L, 0L, due + 5_000 - p.now)),
+                        null);
             case 3 -> sendHeld(HeldBatches.timedInLane("lane", due), null);
             case 4 -> sendHeld(TestBatches.keyedTimed(due, key()), null);
             case 5 -> sendHeld(random.nextBoolean() ? TestBatches.half(2) : TestBatches.keyedHalf(key()), TERMS);

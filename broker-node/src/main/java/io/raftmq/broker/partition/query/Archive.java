@@ -213,9 +213,4 @@ public final class Archive {
         }
         return found[0];
     }
-
-    /** A jump in time does not count. */
-    public long deadForMs(DeadChunk chunk, long nowMs) {
-        return head.timeline().timeFor(chunk.deadSinceMs(), nowMs) - chunk.deadSinceMs();
-    }
 }

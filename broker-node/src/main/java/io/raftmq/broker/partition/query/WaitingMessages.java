@@ -33,7 +33,7 @@ public final class WaitingMessages {
 
     /** The same, of the timers that {@code access} covers. */
     public TimerPage timers(long fromDueMs, long fromHeldId, int max, HeldAccess access) {
-        return new TimerList(state.heldTables).from(state.head.timeline().toGroup(fromDueMs), fromHeldId, max, access);
+        return new TimerList(state.heldTables).from(fromDueMs, fromHeldId, max, access);
     }
 
     /** How many transactions wait for a decision. */

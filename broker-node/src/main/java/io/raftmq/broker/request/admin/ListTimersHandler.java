@@ -1,6 +1,7 @@
 package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.timer.DueTimer;
 import io.raftmq.broker.partition.query.PendingTimer;
@@ -34,14 +35,15 @@ final class ListTimersHandler implements ApiHandler<ListTimersRequest> {
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         HeldAccess access = Callers.listing(call, partitions.image());
         if (partition != null) {
-            partition.submitAfterReadBarrier(
-                    call, leader -> call.answer(answer(leader.machine().waiting(), request, access)));
+            partition.submitAfterReadBarrier(call, leader -> call.answer(answer(leader.machine(), request, access)));
         }
     }
 
-    private static ListTimersResponse answer(WaitingMessages waiting, ListTimersRequest request, HeldAccess access) {
+    private static ListTimersResponse answer(PartitionMachine machine, ListTimersRequest request, HeldAccess access) {
+        WaitingMessages waiting = machine.waiting();
         ListTimersResponse.Builder answer = ListTimersResponse.newBuilder().setPending(waiting.pendingTimers());
-        TimerPage page = waiting.timers(request.getFromDueMs(), request.getFromHeldId(), request.getMax(), access);
+        TimerPage page = waiting.timers(
+                machine.timeline().toGroup(request.getFromDueMs()), request.getFromHeldId(), request.getMax(), access);
         DueTimer next = page.next();
         if (next != null) {
             answer.setNextDueMs(next.dueMs()).setNextHeldId(next.first());

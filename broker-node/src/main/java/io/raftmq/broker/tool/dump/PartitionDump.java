@@ -2,6 +2,7 @@ package io.raftmq.broker.tool.dump;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.partition.LoggedBatch;
+import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.client.wire.RecordBatch;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.commitlog.OfflineLog;
@@ -13,6 +14,7 @@ final class PartitionDump {
     private final OfflineLog log;
     private final Selection selection;
     private final Output output;
+    private Timeline timeline = Timeline.NONE;
     private final StoredPartition stored;
 
     PartitionDump(StoredPartition stored, Lines lines, OfflineLog log, Selection selection, Output output) {
@@ -30,6 +32,7 @@ final class PartitionDump {
             StatePrinter printer = new StatePrinter(
                     stored.machine(), stored.appliedIndex(), lines, new Batches(log, id), selection, output);
             unreplayed = stored.replay();
+            timeline = stored.machine().timeline();
             printer.print();
         } catch (RuntimeException e) {
             stored.gap("its state is inconsistent, and was not printed completely", e);
@@ -80,10 +83,12 @@ final class PartitionDump {
                 };
                 for (int slot = 0; slot < batch.messages().size(); slot++) {
                     if (selection.includes(type)
-                            && selection.includesTime(logged.timeMs())
+                            && selection.includesTime(timeline.toClock(logged.timeMs()))
                             && logged.stored().test(slot)) {
                         ObjectNode line = lines.salvaged(
-                                type, logged.timeMs(), batch.messages().get(slot));
+                                type,
+                                timeline.toClock(logged.timeMs()),
+                                batch.messages().get(slot));
                         if (type == LineType.TIMER) {
                             line.put(
                                     "deliverAt",
