@@ -60,7 +60,14 @@ final class GroupRules {
         Bounds.atMost("released partitions", request.getReleasedCount(), Bounds.MAX_PARTITIONS_PER_TOPIC);
         SortedMap<String, String> wanted = subscriptions(request, image);
         SortedSet<String> others = memory.members().live(name, now);
-        others.remove(member);
+        boolean live = others.remove(member);
+        if (request.getIdle()
+                && !live
+                && memory.members().unsureForMs(name, now) == 0
+                && memory.members().use(name, now).hasSuccessor(member)) {
+            return Decision.unchanged(
+                    SubscribeResponse.newBuilder().setOutdated(true).build());
+        }
         Bounds.atMost("members of group " + name, others.size() + 1, Bounds.MAX_MEMBERS_PER_GROUP, Limit.MEMBERS);
         Bounds.check(
                 request.getMode() != GroupMode.BROADCAST || others.size() < Bounds.MAX_BROADCAST_MEMBERS,

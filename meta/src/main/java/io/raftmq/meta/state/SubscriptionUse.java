@@ -2,6 +2,7 @@ package io.raftmq.meta.state;
 
 import io.raftmq.meta.model.SubscriptionSets;
 import io.raftmq.meta.model.TopicFilter;
+import io.raftmq.meta.model.UnnamedFilter;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -96,6 +97,16 @@ final class SubscriptionUse {
             }
         });
         return distinct;
+    }
+
+    /** Whether the client of a former member has another one, which has named its filters. */
+    boolean hasSuccessor(String former) {
+        String client = UnnamedFilter.clientOf(former);
+        return byMember.keySet().stream()
+                .filter(member ->
+                        !member.equals(former) && UnnamedFilter.clientOf(member).equals(client))
+                .flatMap(member -> of(member).stream())
+                .anyMatch(each -> !each.filter().equals(UnnamedFilter.TEXT));
     }
 
     Set<String> members() {

@@ -74,6 +74,9 @@ public final class LeaseConsumer {
      */
     public CompletableFuture<?> declare(Map<String, String> filters, boolean push) {
         standbySeconds = push ? STANDBY_SECONDS : Long.MAX_VALUE;
+        if (!push) {
+            membership.followReceives();
+        }
         List<Feed> declared = filters.keySet().stream()
                 .map(topic -> feed(Set.of(topic), Demand.ALL))
                 .toList();

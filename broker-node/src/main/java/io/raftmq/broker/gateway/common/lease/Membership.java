@@ -66,6 +66,12 @@ final class Membership {
     private @Nullable String name;
     private boolean declared;
     private boolean joined;
+    /** Whether the client has named its filters on this connection since the last request. */
+    private boolean confirmed;
+    /** Whether it has since named others on another connection. */
+    private boolean outdated;
+
+    private boolean filtersFollowReceives;
     private boolean needsAttempts;
     private long nextAtMs = Long.MIN_VALUE;
     private long keepUntilMs = Long.MIN_VALUE;
@@ -81,11 +87,17 @@ final class Membership {
         return group;
     }
 
+    /** The client can change its subscriptions by a receive on any of its connections. */
+    void followReceives() {
+        filtersFollowReceives = true;
+    }
+
     /** Replaces the subscriptions, unless there are none: some clients never declare theirs. */
     CompletableFuture<?> declare(Map<String, String> filters) {
         if (filters.isEmpty()) {
             return DONE;
         }
+        confirm();
         declared = true;
         declaredAtTurn = turns;
         lastTurns.clear();
@@ -137,6 +149,7 @@ final class Membership {
     /** Subscribes even if this node's metadata has the subscription: it may just have been removed. */
     CompletableFuture<?> add(String topic, String filter) {
         wanted.put(topic, filter);
+        confirm();
         return enqueue(this::join);
     }
 
@@ -158,6 +171,7 @@ final class Membership {
                 LeaseConsumer.checkFilter(subscribed(topic), filter);
             }
         });
+        confirm();
         boolean changed = false;
         boolean missing = profile.strictJoin() && !joined;
         for (Map.Entry<String, String> each : filters.entrySet()) {
@@ -178,6 +192,11 @@ final class Membership {
         boolean justRefused = !profile.strictJoin() && last.isCompletedExceptionally() && client.nowMs() < nextAtMs;
         // A request that has not left yet will include the change.
         return queued > 0 || (!changed && justRefused) ? last : enqueue(this::join);
+    }
+
+    private void confirm() {
+        confirmed = true;
+        outdated = false;
     }
 
     void countTurn(String topic) {
@@ -207,7 +226,11 @@ final class Membership {
     }
 
     void tick() {
-        if (!wanted.isEmpty() && last.isDone() && client.nowMs() >= nextAtMs && (joined || !profile.strictJoin())) {
+        if (!wanted.isEmpty()
+                && !outdated
+                && last.isDone()
+                && client.nowMs() >= nextAtMs
+                && (joined || !profile.strictJoin())) {
             // Where members subscribe alike, a refresh changes nothing, since another connection may have brought newer
             // subscriptions.
             var unused = enqueue(
@@ -317,7 +340,9 @@ final class Membership {
                                 .filter(ConsumerGroup::isAssigned)
                                 .isPresent())
                 .setPartial(!declared)
+                .setIdle(filtersFollowReceives && !confirmed && pending.isEmpty() && member.equals(name))
                 .setNewVersion(replace);
+        confirmed = false;
         if (profile.strictJoin()) {
             request.setOrderly(false);
         }
@@ -325,6 +350,10 @@ final class Membership {
                 Subscription.newBuilder().setTopic(topic).setFilter(filter)));
         return client.call(Request.of(ApiKey.SUBSCRIBE, request.build()))
                 .thenCompose(response -> {
+                    if (response.header().getOutdated()) {
+                        outdated = !confirmed;
+                        return DONE;
+                    }
                     String former = member.equals(name) ? null : name;
                     name = member;
                     joined = true;

@@ -6,9 +6,11 @@ import static io.raftmq.rocketmq.grpc.Fixture.bodies;
 import static io.raftmq.rocketmq.grpc.Fixture.receive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.RetryPolicy;
+import io.raftmq.simulation.Simulation;
 import java.time.Duration;
 import java.util.List;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
@@ -94,6 +96,24 @@ class SimpleConsumerTest {
 
         assertThat(bodies(receive(old, 1, LONG))).containsExactly("old");
         assertThat(bodies(receive(adding, 1, LONG))).containsExactly("new");
+    }
+
+    @Test
+    void connectionsWithoutReceivesDoNotKeepAFormerFilter() throws Exception {
+        assumeTrue(Simulation.isActive(), "needs virtual time");
+        Fixture.broker();
+        Thread.sleep(2_000); // until the nodes know each other's addresses
+        SimpleConsumer consumer = fixture.partitions(1).simple(fixture.group, fixture.topic, new FilterExpression("a"));
+        assertThat(consumer.receive(1, LONG)).isEmpty();
+        List<String> former = admin().describeGroup(fixture.group).orElseThrow().members();
+
+        consumer.subscribe(fixture.topic, new FilterExpression("b"));
+        assertThat(consumer.receive(1, LONG)).isEmpty();
+        Thread.sleep(10_000); // a heartbeat of each connection
+
+        assertThat(admin().describeGroup(fixture.group).orElseThrow().members())
+                .hasSize(1)
+                .isNotEqualTo(former);
     }
 
     @Test
