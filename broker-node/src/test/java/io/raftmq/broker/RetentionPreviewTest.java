@@ -1,14 +1,21 @@
 package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.client.Admin;
+import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.ops.Losses;
+import io.raftmq.simulation.Host;
+import io.raftmq.simulation.Simulation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +28,34 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 class RetentionPreviewTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
+
+    @Test
+    void deadLettersAreCountedByTheBrokersClock(@TempDir Path dir) throws Exception {
+        assumeTrue(Simulation.isActive());
+        try (BrokerNode node = Nodes.start(Nodes.config(1, dir, Map.of()));
+                RaftMqClient client = RaftMqClient.connect("127.0.0.1:" + node.clientPort());
+                Producer producer = client.producer()) {
+            client.admin().createTopic("orders", 1, TopicSettings.defaults());
+            producer.send(Message.of("orders", new byte[1]));
+            try (SimpleConsumer consumer = client.simpleConsumer(SimpleConsumerOptions.builder("billing")
+                    .subscribe("orders")
+                    .startFrom(StartFrom.earliest())
+                    .build())) {
+                consumer.reject(
+                        consumer.receive(1, Duration.ofMinutes(1), Duration.ofSeconds(10))
+                                .get(0),
+                        "invalid");
+            }
+            Thread.sleep(2 * SECOND.toMillis());
+
+            Host laptop = new Host("laptop");
+            laptop.shiftClock(Duration.ofHours(-8));
+            GroupSettings brief = GroupSettings.unchanged().withDeadLetterRetention(SECOND);
+            assertThat(laptop.call(() -> Losses.ofAlteringGroup(client.admin(), "billing", brief)
+                            .groups()))
+                    .containsExactly(new PartitionUsage.Group("billing", 0, 1));
+        }
+    }
 
     @Test
     void waitingRetriesGoWithTheLongestRetention(@TempDir Path dir) throws Exception {
@@ -53,6 +88,14 @@ class RetentionPreviewTest {
             Nodes.await(
                     "the retry is deleted",
                     () -> Losses.ofDeletingTopic(admin, retries).isEmpty());
+
+            producer.send(Message.builder(retries)
+                    .body("later")
+                    .delay(Duration.ofHours(1))
+                    .build());
+            assertThat(Losses.ofDeletingGroup(admin, "billing").groups())
+                    .as("retries that are not due yet")
+                    .isEqualTo(lost);
         }
     }
 }

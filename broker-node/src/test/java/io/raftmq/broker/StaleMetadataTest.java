@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.cluster.MetadataFreshness;
 import io.raftmq.client.Admin;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
@@ -14,6 +15,7 @@ import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.simulation.Simulation;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.RaftGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,6 +66,22 @@ final class StaleMetadataTest {
                         "retention resumes",
                         () -> !keepsMessagesAndLetter(cluster.node(stale), uid).get(0));
             }
+        }
+    }
+
+    @Test
+    void aNodeThatDoesNotVoteOnTheMetadataConfirmsItToo(@TempDir Path dir) throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 1, Map.of())) {
+            cluster.join(2);
+            RaftGroup metadata =
+                    cluster.node(2).view().store().group(GroupId.METADATA).orElseThrow();
+            MetadataFreshness freshness = new MetadataFreshness(metadata::catchUp, System::nanoTime);
+            assertThat(freshness.isFresh()).isFalse();
+            Nodes.await("the read barrier", () -> {
+                freshness.tick();
+                return freshness.isFresh();
+            });
+            assertThat(metadata.membership().voters()).doesNotContain(metadata.self());
         }
     }
 

@@ -127,6 +127,11 @@ public final class ClusterAdmin implements Admin {
         return groups.deniedTopics(group);
     }
 
+    /** How many of the group's dead letters this retention would delete. Not part of the public API. */
+    public long countExpiringDeadLetters(String group, Duration retention) {
+        return deadLetters.countExpiring(group, groups.deadLetterPartitions(group, DeadLetterFilter.all()), retention);
+    }
+
     /** Each node's {@link DiskRoom} in bytes, without nodes that do not report. For the command line; not part of the public API. */
     public Map<Integer, Long> diskRoom() {
         Map<Integer, Long> room = new TreeMap<>();

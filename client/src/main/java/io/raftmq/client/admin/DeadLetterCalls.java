@@ -108,6 +108,37 @@ final class DeadLetterCalls {
         return count;
     }
 
+    /** How many letters a retention would delete, by their leaders' time. */
+    long countExpiring(String group, List<TopicPartition> partitions, Duration retention) {
+        long cutoffMs = System.currentTimeMillis() - retention.toMillis(); // for leaders of 0.3.0
+        long count = 0;
+        for (TopicPartition partition : scope(group, partitions, LIST_WAIT).partitions()) {
+            ListDeadLettersRequest.Builder request = ListDeadLettersRequest.newBuilder()
+                    .setGroup(group)
+                    .setPartition(partition.partition())
+                    .setMaxLetters(PAGE)
+                    .setRetentionMs(retention.toMillis());
+            long expiring;
+            do {
+                ListDeadLettersResponse page = call(
+                                partition,
+                                ApiKey.LIST_DEAD_LETTERS,
+                                uid -> request.setTopicUid(uid).build())
+                        .header();
+                expiring = page.hasExpiring()
+                        ? page.getExpiring()
+                        : page.getLettersList().stream()
+                                .filter(letter -> letter.getDeadMs() <= cutoffMs)
+                                .count();
+                count += expiring;
+                if (expiring == PAGE) {
+                    request.setFromNumber(page.getLetters(PAGE - 1).getNumber() + 1);
+                }
+            } while (expiring == PAGE);
+        }
+        return count;
+    }
+
     /** Has the letters that fit taken out as {@code api} does; answers how many. */
     long take(
             String group,

@@ -7,8 +7,8 @@ import io.raftmq.client.GroupSettings;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.admin.ClusterAdmin;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -59,10 +59,8 @@ public final class Losses {
                         .isEmpty()) {
             return Loss.NONE;
         }
-        return ofDeletingLetters(
-                admin,
-                group,
-                List.of(DeadLetterFilter.all().withUntil(Instant.now().minus(kept))));
+        long letters = ((ClusterAdmin) admin).countExpiringDeadLetters(group, kept);
+        return Loss.ofGroups(Stream.of(new PartitionUsage.Group(group, 0, letters)), true);
     }
 
     public static Loss ofDeletingLetters(Admin admin, String group, List<DeadLetterFilter> selections) {

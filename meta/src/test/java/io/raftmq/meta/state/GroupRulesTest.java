@@ -104,6 +104,7 @@ class GroupRulesTest {
         world.now += 1_000;
         MetaException later = refused(ErrorCode.BUSY, () -> subscribe("g", "m2", "payments"));
         assertThat(later.retryAfterMs()).isPositive();
+        refused(ErrorCode.BUSY, () -> delete("g"));
         assertThat(subscribe("g", "m1", "orders").getVersion()).isEqualTo(1);
         refused(ErrorCode.SUBSCRIPTION_CONFLICT, () -> subscribe("g", "m2", "payments"));
         unsubscribe("g", "m1");

@@ -231,8 +231,13 @@ public final class DeadLetterDecider {
 
     /** The oldest of the letters that have expired at that time, as many as one record drops. */
     List<Letter> expired(ConsumerGroup group, long keepMs, Timeline timeline, long time) {
+        return letters(group, MOST_AT_ONCE, expiry(keepMs, timeline, time));
+    }
+
+    /** Tests whether a letter has expired, by the time of its death. */
+    LongPredicate expiry(long keepMs, Timeline timeline, long time) {
         Pauses pauses = pipeline.view().head.pauses();
-        return letters(group, MOST_AT_ONCE, deadMs -> deadMs <= pauses.cutoff(timeline, deadMs, time, keepMs));
+        return deadMs -> deadMs <= pauses.cutoff(timeline, deadMs, time, keepMs);
     }
 
     /** Drops letters of a group that is to be deleted; false if it must be called again once that is applied. */

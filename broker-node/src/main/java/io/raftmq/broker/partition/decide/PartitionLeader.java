@@ -505,6 +505,11 @@ public final class PartitionLeader {
         return trim.parkedLostBelow(offset);
     }
 
+    /** Tests whether this retention would delete a dead letter, by the time of its death. */
+    public LongPredicate letterExpiryUnder(long retentionMs, long nowMs) {
+        return deadLetters.expiry(retentionMs, pipeline.timeline().afterGrace(), nowMs);
+    }
+
     /** Forgets idle producers, at most 1,000 a call; answers how many. To be called about once a minute. */
     public Decision<Integer> decideForgetProducers(long nowMs) {
         return produce.decideForget(nowMs);

@@ -37,6 +37,7 @@ final class ListDeadLettersHandler implements ApiHandler<ListDeadLettersRequest>
                 request.getMaxLetters() >= 1 && request.getMaxLetters() <= MOST_LETTERS,
                 "max_letters is " + request.getMaxLetters() + "; it must be from 1 to " + MOST_LETTERS);
         InvalidRequestException.require(request.getFromNumber() >= 0, "from_number must not be negative");
+        InvalidRequestException.require(request.getRetentionMs() >= 0, "retention_ms must not be negative");
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null) {
             partition.submitAfterReadBarrier(call, leader -> answer(call, leader, request));
@@ -94,6 +95,12 @@ final class ListDeadLettersHandler implements ApiHandler<ListDeadLettersRequest>
                 .addAllBatches(BatchRefs.of(messages))
                 .setHeld(queues.held(request.getGroup()))
                 .setMore(shown < letters.size() || letters.size() == request.getMaxLetters());
+        if (request.hasRetentionMs()) {
+            answer.setExpiring((int) letters.subList(0, shown).stream()
+                    .mapToLong(DeadLetter::deadMs)
+                    .takeWhile(leader.leader().letterExpiryUnder(request.getRetentionMs(), leader.nowMs()))
+                    .count());
+        }
         if (holdsCopies(request)) {
             long start = leader.machine().logStartOffset();
             long end = leader.machine().endOffset();
