@@ -96,29 +96,36 @@ final class GuardedStore implements ObjectStore {
     }
 
     void check() throws IOException {
-        checkingSince = nanos.getAsLong();
         try {
-            run(Access.READ, this::readMarker);
+            watched(Access.READ, this::readMarker);
         } catch (IOException e) {
             responds = false;
             throw e;
-        } finally {
-            checkingSince = null;
         }
     }
 
     void renew() throws IOException {
-        run(Access.STAMP, store -> {
+        watched(Access.STAMP, store -> {
             Objects.requireNonNull(owner).renew(store);
             return true;
         });
     }
 
     void claim() throws IOException {
-        run(Access.STAMP, store -> {
+        watched(Access.STAMP, store -> {
             Objects.requireNonNull(owner).claim(store);
             return true;
         });
+    }
+
+    /** A request that hangs keeps the next check from running, so its silence is reported. */
+    private void watched(Access access, Request<?> request) throws IOException {
+        checkingSince = nanos.getAsLong();
+        try {
+            run(access, request);
+        } finally {
+            checkingSince = null;
+        }
     }
 
     @Override
