@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.MessageId;
+import io.raftmq.client.MessageView;
 import io.raftmq.client.RetryPolicy;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,17 +29,41 @@ class DeadLetterCommandTest {
     }
 
     private static DeadLetter letter(long offset, String dead) {
+        MessageId id = new MessageId(0x1f, 0, offset);
+        Instant time = Instant.EPOCH;
+        return letter(
+                id,
+                dead,
+                new MessageView(
+                        id,
+                        "orders",
+                        new byte[0],
+                        null,
+                        List.of(),
+                        Map.of(),
+                        null,
+                        null,
+                        0,
+                        0,
+                        time,
+                        null,
+                        time,
+                        1,
+                        null));
+    }
+
+    private static DeadLetter letter(MessageId id, String dead, MessageView message) {
         return new DeadLetter(
                 "billing",
                 "orders",
-                new MessageId(0x1f, 0, offset),
-                offset,
+                id,
+                id.offset(),
                 DeadLetter.Reason.FAILED,
                 16,
                 Instant.parse("2026-01-31T12:00:00Z"),
                 Instant.parse(dead),
                 "no stock",
-                null);
+                message);
     }
 
     @Test
@@ -71,6 +97,14 @@ class DeadLetterCommandTest {
     void aPolicyThatIsNoneIsRefused(String policy) {
         assertThat(run("group", "alter", "billing", "--retry", policy)).isEqualTo(ExitCodes.USAGE);
         assertThat(cluster.groups).isEmpty();
+    }
+
+    @Test
+    void aLetterWhoseMessageIsUnreadableIsShownAsAFailure() {
+        cluster.deadLetters.add(letter(new MessageId(0x1f, 0, 1), "2026-01-31T13:00:00Z", null));
+
+        assertThat(run("dlq", "show", "billing", "1f-0-1")).isEqualTo(ExitCodes.FAILED);
+        assertThat(out.toString(UTF_8)).contains("no stock");
     }
 
     @Test
