@@ -88,7 +88,9 @@ public final class PartitionSalvage {
         // After a gap a void entry may pass for the next one. The true one must count then too: a duplicate is better
         // than a loss.
         if (afterGap == null ? entry.ordinal() == nextOrdinal : entry.ordinal() <= nextOrdinal + missing) {
-            missing -= Math.max(0, entry.ordinal() - nextOrdinal);
+            if (entry.ordinal() >= nextOrdinal) {
+                missing = 0; // the chain has resumed, so a later jump marks a void entry
+            }
             nextOrdinal = entry.ordinal() + 1;
             loaded.apply(entry, raftIndex, term, out, afterGap == null ? this::applyUnchanged : afterGap::apply);
         }

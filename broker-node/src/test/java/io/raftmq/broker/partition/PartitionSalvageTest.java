@@ -90,6 +90,24 @@ final class PartitionSalvageTest {
         }
     }
 
+    /** The lost entry is the last of its term, so no later ordinal accounts for it. */
+    @Test
+    void aVoidEntryLongAfterTheLossStaysVoid() {
+        p.produce(1);
+        long lost = p.index;
+        List<RandomPartitionLog.Entry> log = new ArrayList<>(entries());
+        p.leaderChange();
+        p.produce(2);
+        log.addAll(entries().subList(log.size(), (int) p.index));
+        p.produce(4); // never reaches the log, which voids the next one
+        p.produce(8);
+        log.add(new RandomPartitionLog.Entry(log.size() + 1, p.term, p.log.get(p.index)));
+
+        TestPartition after = new TestPartition();
+        salvage(log, lost, after);
+        assertThat(messages(after.machine)).hasSize(2);
+    }
+
     @Test
     void withoutALossTheStateIsThatOfAnyReplica() {
         RandomPartitionLog log = new RandomPartitionLog(new Random(SEED), 1_500);
