@@ -79,9 +79,17 @@ final class TierOwnerTest {
             Admin admin = tier.client().admin();
             assertThatThrownBy(() -> admin.claimStore(moved.toString())).hasMessageContaining("uses another store");
 
-            for (int node = 1; node <= 3; node++) {
+            cluster.awaitPreferredLeader(uid);
+            int preferred = cluster.leaderOf(uid);
+            for (int node : List.of(preferred, preferred % 3 + 1, (preferred + 1) % 3 + 1)) {
                 cluster.restartWith(node, Map.of("tier.store", moved.toString()));
                 awaitConflict(cluster.node(node), moved + " is an outdated copy");
+                if (node == preferred) {
+                    Thread.sleep(5_000); // two rounds of the leader balance
+                    assertThat(cluster.fetchAll(uid))
+                            .as("from a node with the current store")
+                            .isEqualTo(TestCluster.bodies(1));
+                }
             }
             cluster.produce(uid, 1);
             copy(tier.storeDirectory(), moved);

@@ -40,7 +40,9 @@ final class StoreHandover {
         if (!tier.isAvailable()) {
             return StoreAccess.STORE_UNUSABLE;
         }
-        return tier.lastFailure().isEmpty() ? StoreAccess.STORE_USABLE : StoreAccess.STORE_IMPAIRED;
+        return tier.lastFailure().isEmpty() && tier.conflict().isEmpty()
+                ? StoreAccess.STORE_USABLE
+                : StoreAccess.STORE_IMPAIRED;
     }
 
     /** Whether the peers need this node's status, so that they return no leadership to it. */
