@@ -4,19 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.client.Diagnosis;
+import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.PullConsumer;
 import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RetryPolicy;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.TransactionDecision;
+import io.raftmq.client.TransactionProducer;
+import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.simulation.Simulation;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -103,6 +115,69 @@ class ClockJumpsTest {
             assertThat(QueueReader.read(client, "orders", 6))
                     .allSatisfy(message -> assertThat(Duration.between(message.bornTime(), message.storeTime()))
                             .isBetween(DELAY.minusMillis(500), DELAY.plusMillis(500)));
+        }
+    }
+
+    @Test
+    void leasesRetriesAndTransactionChecksTakeTheirTimeWhileTheClockIsSet() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 1, Map.of());
+                RaftMqClient client = RaftMqClient.connect(cluster.bootstrap())) {
+            cluster.createTopic("orders", 1);
+            Duration backoff = Duration.ofSeconds(1);
+            client.admin().alterGroup("billing", GroupSettings.unchanged().withRetry(RetryPolicy.fixed(backoff)));
+            BlockingQueue<Long> checkedMs = new LinkedBlockingQueue<>();
+            try (SimpleConsumer consumer = client.simpleConsumer(SimpleConsumerOptions.builder("billing")
+                            .subscribe("orders")
+                            .startFrom(StartFrom.earliest())
+                            .build());
+                    TransactionProducer producer = client.transactionProducer(
+                            TransactionProducerOptions.builder("shop")
+                                    .topic("orders")
+                                    .firstCheck(DELAY)
+                                    .build(),
+                            check -> {
+                                checkedMs.add(System.currentTimeMillis());
+                                return TransactionDecision.ROLLBACK;
+                            })) {
+                for (Duration error : List.of(YEAR, YEAR.negated())) {
+                    try (Producer plain = client.producer()) {
+                        plain.send(Message.builder("orders").body("abandoned").build());
+                        plain.send(Message.builder("orders").body("retried").build());
+                    }
+                    assertThat(consumer.receive(1, DELAY.minus(backoff), DELAY)).hasSize(1);
+                    long dueMs = System.currentTimeMillis() + DELAY.toMillis();
+                    consumer.retry(
+                            consumer.receive(1, Duration.ofMinutes(5), DELAY).get(0), DELAY);
+                    producer.begin(
+                            List.of(Message.builder("orders").body("half").build()));
+                    cluster.host(1).shiftClock(error);
+
+                    for (int i = 0; i < 2; i++) {
+                        consumer.ack(consumer.receive(1, DELAY, DELAY.multipliedBy(2))
+                                .get(0));
+                        assertThat(System.currentTimeMillis()).isBetween(dueMs - 400, dueMs + 400);
+                    }
+                    assertThat(checkedMs.poll(5, TimeUnit.SECONDS)).isBetween(dueMs - 400, dueMs + 1_400);
+                }
+            }
+        }
+    }
+
+    @Test
+    void archivedObjectsOutlastAJumpUntilItsGracePeriodEnds() throws Exception {
+        try (TierCluster tier = TierCluster.start(
+                dir, 1, Map.of("retention.check", "1s", "tier.delete.delay", "0s", "retention.grace-period", "20s"))) {
+            long uid = tier.createTopic("orders", 1);
+            tier.cluster().produce(uid, 0);
+            tier.awaitArchived("orders");
+            Path object = tier.objects("orders").get(0);
+
+            restart(tier.cluster(), YEAR);
+            Thread.sleep(5_000);
+            assertThat(tier.nodes().get(0).view().tier().mayDelete()).isTrue();
+            assertThat(object).exists();
+            assertThat(tier.cluster().fetchAll(uid)).isEqualTo(TestCluster.bodies(1));
+            Nodes.await("the object expires", () -> Files.notExists(object));
         }
     }
 

@@ -118,6 +118,37 @@ class WrongClockTest {
     }
 
     @Test
+    void theForecastCountsTimesToLiveThatAnOutageEnds() {
+        restart(0);
+        send(TestBatches.with(List.of(TestBatches.ttl(1), TestBatches.ttl(5 * HOUR), TestBatches.ttl(2 * YEAR))));
+        p.produce(1);
+        run(1);
+        restart(YEAR);
+        send(TestBatches.with(List.of(TestBatches.ttl(HOUR))));
+        assertThat(p.leader
+                        .expiryForecast()
+                        .in(GRACE, Retention.UNLIMITED, any -> true, Set.of(), p.now)
+                        .messages())
+                .isEqualTo(1);
+        assertThat(p.leader
+                        .expiryForecast()
+                        .in(GRACE, RETENTION, any -> true, Set.of(), p.now)
+                        .messages())
+                .as("none counts twice")
+                .isEqualTo(5);
+    }
+
+    @Test
+    void anIdleProducerIsRememberedAfterAStartWithAWrongDate() {
+        restart(0);
+        send(TestBatches.of(7, 0, 0, 1));
+        restart(YEAR);
+        assertThat(p.committed(p.leader.decideForgetProducers(p.now))).isZero();
+        run(GRACE);
+        assertThat(p.committed(p.leader.decideForgetProducers(p.now))).isEqualTo(1);
+    }
+
+    @Test
     void sizeAndDiskPressureDoNotWait() {
         restart(0);
         LongStream.range(0, 3).forEach(any -> p.produce(1));

@@ -1,11 +1,15 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.model.Delivery;
+import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.partition.result.PendingExpiry;
 import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.broker.partition.state.QueueIndex;
+import io.raftmq.broker.partition.state.QueueScan;
 import io.raftmq.meta.model.GroupSettings;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,19 +17,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Counts what the end of a grace period will delete, by the rules that will delete it. */
 public final class ExpiryForecast {
     private static final int MAX_GROUPS = 100;
     private static final int MAX_LETTERS = 10_000;
+    private static final int MAX_BATCHES = 1_000;
+    private static final int MAX_SCANNED_BYTES = 16 << 20;
 
     private final Pipeline pipeline;
+    private final QueueIndex queue;
     private final TrimDecider trim;
     private final DeadLetterDecider deadLetters;
     private final FailureDecider failures;
 
-    ExpiryForecast(Pipeline pipeline, TrimDecider trim, DeadLetterDecider deadLetters, FailureDecider failures) {
+    ExpiryForecast(
+            Pipeline pipeline,
+            QueueIndex queue,
+            TrimDecider trim,
+            DeadLetterDecider deadLetters,
+            FailureDecider failures) {
         this.pipeline = pipeline;
+        this.queue = queue;
         this.trim = trim;
         this.deadLetters = deadLetters;
         this.failures = failures;
@@ -45,13 +59,30 @@ public final class ExpiryForecast {
                 ? view.head.logStart()
                 : Collections.min(positions.values());
         long endMs = nowMs + leftMs;
+        long kept = Math.max(consumed, trim.startUnder(retention, endMs));
         return new PendingExpiry(
                 leftMs,
-                Math.max(0, trim.startUnder(retention, endMs) - consumed),
+                kept - consumed + byTimeToLive(kept, trusted, nowMs, endMs),
                 letters(trusted, endMs),
                 view.transactions
                         .expired(trusted, endMs, view.transactions.size())
                         .size());
+    }
+
+    /** Counts the messages from before the jump that can be delivered now, but no longer at {@code endMs}. */
+    private long byTimeToLive(long from, Timeline trusted, long nowMs, long endMs) {
+        Delivery now = new Delivery(pipeline.timeline(), nowMs, 1, false);
+        Delivery then = new Delivery(trusted, endMs, 1, false);
+        long count = 0;
+        for (QueueEntry batch : queue.scan(from, new QueueScan(MAX_SCANNED_BYTES, MAX_BATCHES))) {
+            if (batch.hasTraits() && pipeline.timeline().agedUntil(batch.storeTimeMs(), endMs) < endMs) {
+                count += IntStream.range((int) Math.max(0, from - batch.baseOffset()), batch.count())
+                        .mapToObj(queue.traits(batch)::get)
+                        .filter(message -> then.isExpired(batch, message) && !now.isExpired(batch, message))
+                        .count();
+            }
+        }
+        return count;
     }
 
     private long letters(Timeline timeline, long endMs) {

@@ -107,6 +107,7 @@ public final class PartitionLeader {
     private final AppliedTransactions transactions;
     private final TimerDecider timers;
     private final TimeDecider times;
+    private final ExpiryForecast forecast;
     private final CarryDecider carry;
     private final TierDecider tier;
     private final RedeliverDecider redeliver;
@@ -161,6 +162,7 @@ public final class PartitionLeader {
         Retiming retiming = new Retiming(pipeline);
         timers = new TimerDecider(pipeline, retiming);
         times = new TimeDecider(pipeline, queue, retiming);
+        forecast = new ExpiryForecast(pipeline, queue, trim, deadLetters, failures);
         carry = new CarryDecider(pipeline, applied);
         tier = new TierDecider(pipeline, applied, queue);
         claim = new ClaimDecider(
@@ -577,7 +579,7 @@ public final class PartitionLeader {
     }
 
     public ExpiryForecast expiryForecast() {
-        return new ExpiryForecast(pipeline, trim, deadLetters, failures);
+        return forecast;
     }
 
     public TierDecider tier() {

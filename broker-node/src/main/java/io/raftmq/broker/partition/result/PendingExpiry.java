@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.result;
 
 /**
- * What expires when a grace period ends. Dead letters are counted up to a bound.
+ * What expires when a grace period ends. Dead letters and times to live are counted up to a bound.
  *
  * @param leftMs 0 if expiry is not suspended
  * @param messages that some group has not reached, or all if there is no group
