@@ -76,12 +76,10 @@ public final class Prune {
             Map<String, Long> unused = unused(kept);
             // Manifests first, so that an interrupted prune leaves no backup without its chunks.
             for (String id : plan.backups()) {
-                lock.renew();
-                store.delete(ManifestFormat.PREFIX + id);
+                lock.delete(ManifestFormat.PREFIX + id);
             }
             for (String key : unused.keySet()) {
-                lock.renew();
-                store.delete(key);
+                lock.delete(key);
             }
             return summary(plan.backups(), kept, unused);
         }

@@ -95,11 +95,22 @@ final class StoreLock implements AutoCloseable {
     void check() throws IOException {
         String previous = key;
         write();
-        if (store.get(previous, 1) == null) {
-            throw new IOException(
-                    "this command stalled and lost its lock " + previous + " in " + store + ": run it again");
-        }
+        requirePresent(previous);
         store.delete(previous);
+    }
+
+    /** Deletes an object if the lock is still held. A command whose clock is ahead can take it at any time. */
+    void delete(String object) throws IOException {
+        renew();
+        requirePresent(key);
+        store.delete(object);
+    }
+
+    private void requirePresent(String lock) throws IOException {
+        if (store.get(lock, 1) == null) {
+            throw new IOException("this command lost its lock " + lock + " in " + store
+                    + ", because it stalled or a clock is wrong: run it again");
+        }
     }
 
     /** A lock that cannot be deleted expires. */

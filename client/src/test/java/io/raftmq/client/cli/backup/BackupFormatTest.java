@@ -23,6 +23,7 @@ import io.raftmq.client.wire.proto.BackupMetadataResponse;
 import io.raftmq.client.wire.proto.BackupPartition;
 import io.raftmq.client.wire.proto.BackupPoint;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -241,6 +242,22 @@ class BackupFormatTest {
                 .hasMessageContaining("a backup prune is running");
         pruning.close();
         assertThat(store.list("locks/")).isEmpty();
+    }
+
+    @Test
+    void aPruneStopsWhenABackupWithAWrongClockTakesItsLock() throws IOException {
+        write(LATER, "later state");
+        Clock ahead = Clock.offset(Clock.systemUTC(), Duration.ofHours(8));
+        ObjectStore contested = (ObjectStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("delete") && arguments[0].equals(ManifestFormat.PREFIX + ID)) {
+                        StoreLock.acquire(store, StoreLock.CREATE, ahead);
+                    }
+                    return method.invoke(store, arguments);
+                });
+        Prune prune = new Prune(contested, Clock.systemUTC());
+        assertThatThrownBy(() -> prune.run(prune.plan(1))).hasMessageContaining("lost its lock");
+        assertThat(store.list("chunks/")).hasSize(3);
     }
 
     @Test
