@@ -3,8 +3,10 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.Message;
+import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqException;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 final class TierDamageTest {
     private static final int COUNT = 10;
+    private static final int QUERY_MESSAGE = 12;
     private static TierCluster tier;
 
     private BackupTool tool;
@@ -44,7 +47,18 @@ final class TierDamageTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        tier = TierCluster.start(dir, 1, Map.of("tier.chunk.age", "1h", "tier.delete.delay", "0s"));
+        tier = TierCluster.start(
+                dir,
+                1,
+                Map.of(
+                        "tier.chunk.age",
+                        "1h",
+                        "tier.delete.delay",
+                        "0s",
+                        "rocketmq.namesrv.port",
+                        "0",
+                        "rocketmq.broker.port",
+                        "0"));
     }
 
     @AfterAll
@@ -93,6 +107,38 @@ final class TierDamageTest {
 
         tool.run(0, "topic trim orders --partition 0 --before 6 --yes");
         Nodes.await("the finding ends with its messages", () -> !findings().contains(offsets));
+    }
+
+    @Test
+    void queriesReturnTheOtherMessagesAndReportTheDamage() throws Exception {
+        Files.delete(middle);
+        String offsets = "offsets 3 to 5 of orders/0";
+        for (MessageQuery query :
+                List.of(MessageQuery.byKey("orders", "customer"), MessageQuery.byTime("orders", null, null))) {
+            List<Long> found = new ArrayList<>();
+            assertThatThrownBy(() -> tool.client.admin().find(query).forEach(message -> found.add(message.offset())))
+                    .hasMessageContaining(offsets);
+            assertThat(found).containsExactly(0L, 1L, 2L, 6L, 7L, 8L, 9L);
+        }
+        assertThat(tool.run(1, "message query orders --key customer --limit 4")).contains(offsets, "only-6");
+        assertThat(tool.run(1, "message trace orders --key customer --json")).contains(offsets, "-0-9\"");
+        assertThat(http("GET /topics/orders/messages?key=customer&limit=4"))
+                .startsWith("200")
+                .contains(offsets, body(6));
+    }
+
+    @Test
+    void aClassicQueryFailsOnlyIfEveryMatchIsDamaged() throws Exception {
+        Files.delete(middle);
+        RemotingRequests requests = new RemotingRequests("orders", "shop", "shop@1", id.topicUid());
+        try (RemotingProbe client =
+                new RemotingProbe(tier.nodes().get(0).rocketMq().brokerAddress(), null)) {
+            assertThat(client.ask(requests.of(QUERY_MESSAGE, "key", "customer")).body())
+                    .asString(StandardCharsets.ISO_8859_1)
+                    .contains(body(0), body(2), body(6), body(9));
+            assertThat(client.ask(requests.of(QUERY_MESSAGE, "key", "only-4")).remark())
+                    .contains("offsets 3 to 5");
+        }
     }
 
     @Test
@@ -178,6 +224,16 @@ final class TierDamageTest {
         assertThat(tool.run(0, "dlq list failing").lines())
                 .filteredOn(line -> line.contains("invalid"))
                 .hasSize(COUNT);
+
+        assertThat(tool.run(1, "dlq export failing --key customer")).contains("\"k0\"", "\"k9\"", "3 dead letters");
+        assertThat(tool.run(1, "dlq list failing --key only-7"))
+                .contains("only-7", "3 dead letters")
+                .doesNotContain("only-6");
+        assertThat(http("GET /groups/failing/dead-letters?tag=paid")).containsPattern("unreadable\\W+3");
+        assertThat(tool.run(1, "dlq delete failing --key customer --yes"))
+                .contains("7 dead letters", "offset 3 of orders/0");
+        assertThat(tool.client.admin().countDeadLetters("failing", DeadLetterFilter.all()))
+                .isEqualTo(3);
     }
 
     @Test
@@ -207,6 +263,12 @@ final class TierDamageTest {
         }
     }
 
+    private static String http(String request) throws Exception {
+        return new RestClient(tier.nodes().get(0).httpPort())
+                .call(null, request, "")
+                .toString();
+    }
+
     private static String body(int number) {
         return "order-" + number;
     }
@@ -216,6 +278,7 @@ final class TierDamageTest {
         try (Producer producer = tool.client.producer()) {
             return producer.send(Message.builder("orders")
                             .key("customer")
+                            .key("only-" + number)
                             .tag("paid")
                             .dedupeKey("k" + number)
                             .body(body(number))

@@ -382,6 +382,7 @@ public interface Admin {
      * filter finds only visible messages.
      *
      * <p>Reading the stream throws {@link RaftMqException} with UNKNOWN_TOPIC or BAD_FILTER if the query is invalid.
+     * It goes on past damaged archived objects, and then throws with DAMAGED_DATA after its last message.
      */
     Stream<MessageView> find(MessageQuery query);
 

@@ -27,6 +27,7 @@ import io.raftmq.client.OpenTransaction;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.PendingTimer;
 import io.raftmq.client.Quota;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.RebalancePlan;
 import io.raftmq.client.ScrubStatus;
 import io.raftmq.client.SettingsChange;
@@ -56,6 +57,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -497,6 +499,11 @@ public final class ClusterAdmin implements Admin {
     @Override
     public Stream<MessageView> find(MessageQuery query) {
         return messages.find(query);
+    }
+
+    /** For tools: passes the failure of each damaged archived object to {@code skipped}, instead of throwing at the end. */
+    public Stream<MessageView> find(MessageQuery query, Consumer<RaftMqException> skipped) {
+        return messages.find(query, skipped, () -> {});
     }
 
     /** For tools: a resumable search of the query's partition. */

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -62,6 +63,7 @@ final class DeadLetterCalls {
         long pending = scope.pending();
         List<DeadLetter> found = new ArrayList<>();
         long bytes = 0;
+        long unreadable = 0;
         boolean begun = after == null;
         for (TopicPartition partition : scope.partitions()) {
             long from = 0;
@@ -73,21 +75,23 @@ final class DeadLetterCalls {
                 from = after.number();
             }
             while (from >= 0) {
-                Page page = pagePastDamage(group, partition, from, filter);
+                Page page = page(group, partition, from, true);
                 for (DeadLetter letter : page.letters()) {
                     if (found.size() == max || bytes >= maxListedBytes) {
-                        return new DeadLetterPage(found, new Position(partition, letter.number()), pending);
+                        return new DeadLetterPage(found, new Position(partition, letter.number()), pending, unreadable);
                     }
                     if (filter.fits(letter)) {
                         found.add(letter);
                         MessageView message = letter.message();
                         bytes += message == null ? 0 : message.body().length;
+                    } else if (isUndecidable(filter, letter)) {
+                        unreadable++;
                     }
                 }
                 from = page.next();
             }
         }
-        return new DeadLetterPage(found, null, pending);
+        return new DeadLetterPage(found, null, pending, unreadable);
     }
 
     /** Copies that have not become letters yet count only if all letters are meant. */
@@ -148,6 +152,7 @@ final class DeadLetterCalls {
         Scope scope = scope(group, partitions, filter.messageId() == null ? patience : LIST_WAIT);
         long pending = scope.pending();
         long taken = 0;
+        Optional<DeadLetter> unreadable = Optional.empty();
         for (TopicPartition partition : scope.partitions()) {
             long from = 0;
             // Resent messages may fail again meanwhile. Their new letters must not keep this going.
@@ -169,6 +174,9 @@ final class DeadLetterCalls {
                 } catch (RaftMqException e) {
                     throw taken == 0 ? e : stopped(taken, e);
                 }
+                unreadable = unreadable.or(() -> page.letters().stream()
+                        .filter(letter -> isUndecidable(filter, letter))
+                        .findFirst());
                 left -= page.letters().size();
                 from = page.next();
             }
@@ -182,7 +190,21 @@ final class DeadLetterCalls {
                             false,
                             pending + " in topic " + SystemTopic.DEAD.of(group) + " were not registered yet"));
         }
+        if (unreadable.isPresent()) {
+            throw notCompared(taken, unreadable.get());
+        }
         return taken;
+    }
+
+    private static RaftMqException notCompared(long taken, DeadLetter first) {
+        return new RaftMqException(
+                FailureCode.DAMAGED_DATA,
+                false,
+                false,
+                "done for " + taken
+                        + " dead letters; others were left because their key or tag is in a damaged archived object, the first at offset "
+                        + first.messageId().offset() + " of " + first.topic() + "/"
+                        + first.messageId().partition());
     }
 
     private record Scope(List<TopicPartition> partitions, long pending) {}
@@ -280,20 +302,24 @@ final class DeadLetterCalls {
         return new Listed(topicUid[0], reply);
     }
 
-    /** A letter in a damaged archived object comes without its message, unless the filter needs that. */
-    private Page pagePastDamage(String group, TopicPartition partition, long from, DeadLetterFilter filter) {
+    /** Whether only its unreadable key or tag could tell if the letter is selected. */
+    private static boolean isUndecidable(DeadLetterFilter filter, DeadLetter letter) {
+        return letter.message() == null
+                && filter.looksIntoMessages()
+                && new DeadLetterFilter(filter.topic(), filter.messageId(), null, null, filter.from(), filter.until())
+                        .fits(letter);
+    }
+
+    /** A letter in a damaged archived object comes without its message. */
+    private Page page(String group, TopicPartition partition, long from, boolean withMessages) {
         try {
-            return page(group, partition, from, true);
+            return page(group, partition, request(group, partition, from, PAGE, withMessages));
         } catch (RaftMqException e) {
-            if (ArchiveDamageException.endOf(e) == 0 || filter.looksIntoMessages()) {
+            if (ArchiveDamageException.endOf(e) == 0) {
                 throw e;
             }
             return page(group, partition, request(group, partition, from, 1, false));
         }
-    }
-
-    private Page page(String group, TopicPartition partition, long from, boolean withMessages) {
-        return page(group, partition, request(group, partition, from, PAGE, withMessages));
     }
 
     private static Page page(String group, TopicPartition partition, Listed listed) {

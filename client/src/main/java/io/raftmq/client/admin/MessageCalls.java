@@ -5,6 +5,7 @@ import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageTrace;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.PendingTimer;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.proto.TopicInfo;
@@ -16,11 +17,13 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Single messages: found, traced, delivered again; and those that are held until their time. Thread-safe. */
 final class MessageCalls {
@@ -53,7 +56,24 @@ final class MessageCalls {
         return timers.list(partition, after, max);
     }
 
+    /** Throws for damage at the stream's end. It is also logged, since the caller may stop before that. */
     Stream<MessageView> find(MessageQuery query) {
+        AtomicReference<@Nullable RaftMqException> first = new AtomicReference<>();
+        return find(
+                query,
+                damage -> {
+                    LoggerFactory.getLogger(MessageCalls.class).warn("a query skips messages: {}", damage.getMessage());
+                    first.compareAndSet(null, damage);
+                },
+                () -> {
+                    RaftMqException damage = first.get();
+                    if (damage != null) {
+                        throw damage;
+                    }
+                });
+    }
+
+    Stream<MessageView> find(MessageQuery query, Consumer<RaftMqException> skipped, Runnable atEnd) {
         TopicInfo topic = topics.info(query.topic());
         Iterator<MessageSearch> waiting = IntStream.range(0, topic.getPartitionsCount())
                 .filter(number -> query.partition() < 0 || query.partition() == number)
@@ -66,9 +86,11 @@ final class MessageCalls {
                         Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL) {
                     @Override
                     public boolean tryAdvance(Consumer<? super MessageView> action) {
-                        MessageView message = next(waiting, started);
+                        MessageView message = next(waiting, started, skipped);
                         if (message != null) {
                             action.accept(message);
+                        } else {
+                            atEnd.run();
                         }
                         return message != null;
                     }
@@ -76,7 +98,8 @@ final class MessageCalls {
                 false);
     }
 
-    private static @Nullable MessageView next(Iterator<MessageSearch> waiting, Queue<MessageSearch> started) {
+    private static @Nullable MessageView next(
+            Iterator<MessageSearch> waiting, Queue<MessageSearch> started, Consumer<RaftMqException> skipped) {
         MessageView message = null;
         while (message == null && (waiting.hasNext() || !started.isEmpty())) {
             while (waiting.hasNext() && started.size() < MessageSearch.AT_ONCE) {
@@ -84,7 +107,14 @@ final class MessageCalls {
                 search.prefetch();
                 started.add(search);
             }
-            message = started.element().poll();
+            try {
+                message = started.element().poll();
+            } catch (RaftMqException e) {
+                if (!started.element().skipDamage(e)) {
+                    throw e;
+                }
+                skipped.accept(e);
+            }
             if (started.element().isDone()) {
                 started.remove();
             }

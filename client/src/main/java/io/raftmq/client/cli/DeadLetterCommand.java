@@ -61,8 +61,10 @@ final class DeadLetterCommand {
                             paramLabel = "N",
                             defaultValue = "100",
                             description = "Maximum number to list; default 100")
-                    int max) {
-        return root.show(admin -> {
+                    int max)
+            throws IOException {
+        try (RaftMqClient client = root.connect()) {
+            Admin admin = client.admin();
             warnOfDenied(admin, group, filter(which).topic());
             DeadLetterPage page = admin.deadLetters(group, filter(which), null, max);
             warnOfPending(page);
@@ -81,8 +83,13 @@ final class DeadLetterCommand {
                         letter.note());
             }
             String more = page.next() == null ? "" : "\n... and more; see --max";
-            return Shown.of(table + more, MessageJson.DEAD_LETTER.jsonArray(page.letters()));
-        });
+            root.print(Shown.of(table + more, MessageJson.DEAD_LETTER.jsonArray(page.letters())));
+            if (page.unreadable() > 0) {
+                throw new IOException("the list leaves out " + Counts.of(page.unreadable(), "dead letter")
+                        + " whose key or tag is in a damaged archived object; see raftmq doctor");
+            }
+        }
+        return ExitCodes.OK;
     }
 
     @Command(description = "Shows a dead letter and its message. Exits with status 1 if it is not found.")
@@ -153,6 +160,7 @@ final class DeadLetterCommand {
                     }
                 }
                 out.flush();
+                unreadable += page.unreadable();
                 next = page.next();
             } while (next != null);
             if (unreadable > 0) {

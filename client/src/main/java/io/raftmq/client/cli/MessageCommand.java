@@ -7,6 +7,7 @@ import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageTrace;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.ops.MessageOps;
@@ -132,8 +133,10 @@ final class MessageCommand {
                 to == null ? null : Positions.time(root, to),
                 filter == null ? Filter.all() : new Filter(filter));
         root.warnOfFilter(query.filter().text());
+        List<RaftMqException> skipped = new ArrayList<>();
         try (RaftMqClient client = root.connect();
-                Stream<MessageView> found = client.admin().find(MessageOps.trimmed(client.admin(), query))) {
+                Stream<MessageView> found =
+                        MessageOps.find(client.admin(), MessageOps.trimmed(client.admin(), query), skipped)) {
             int shown = 0;
             for (Iterator<MessageView> rest =
                             found.limit(limit == null ? DEFAULT_LIMIT : limit).iterator();
@@ -145,7 +148,12 @@ final class MessageCommand {
                 root.warn("stopped after " + shown + " results, and there may be more; see --limit");
             }
         }
-        return ExitCodes.OK;
+        return report(skipped);
+    }
+
+    private int report(List<RaftMqException> skipped) {
+        skipped.forEach(damage -> root.warn("skipped some messages: " + damage.getMessage()));
+        return skipped.isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
     }
 
     @Command(
@@ -180,10 +188,12 @@ final class MessageCommand {
                     String key) {
         try (RaftMqClient client = root.connect()) {
             List<MessageTrace> found = new ArrayList<>();
+            List<RaftMqException> skipped = new ArrayList<>();
             if (uniqueId != null || key != null) {
                 MessageQuery query = new MessageQuery(
                         idOrTopic, partition == null ? -1 : partition, key, uniqueId, null, null, Filter.all());
-                try (Stream<MessageView> messages = client.admin().find(MessageOps.trimmed(client.admin(), query))) {
+                try (Stream<MessageView> messages =
+                        MessageOps.find(client.admin(), MessageOps.trimmed(client.admin(), query), skipped)) {
                     messages.limit(MOST_TRACED)
                             .forEach(message ->
                                     client.admin().trace(message.id()).ifPresent(found::add));
@@ -195,7 +205,8 @@ final class MessageCommand {
             }
             found.forEach(trace -> root.print(TraceText.shown(trace)));
             boolean isKnown = found.stream().anyMatch(trace -> trace.state() != MessageTrace.State.UNKNOWN);
-            return isKnown ? ExitCodes.OK : ExitCodes.FAILED;
+            int status = report(skipped);
+            return isKnown ? status : ExitCodes.FAILED;
         }
     }
 

@@ -11,6 +11,7 @@ import io.raftmq.client.MessageView;
 import io.raftmq.client.PendingTimer;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.admin.ClusterAdmin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Operations on messages, dead letters and timers. */
 public final class MessageOps {
     private static final int TIMERS_PER_CALL = 1_000;
+
+    private static final int MAX_NAMED_DAMAGE = 10;
 
     private MessageOps() {}
 
@@ -99,5 +102,14 @@ public final class MessageOps {
             throw notFound.apply(
                     "there is no timer " + id + ": it was already delivered or cancelled, or never existed");
         }
+    }
+
+    /** As {@link Admin#find}, but adds the failures of the first ten damaged archived objects to {@code skipped}. */
+    public static Stream<MessageView> find(Admin admin, MessageQuery query, List<RaftMqException> skipped) {
+        return ((ClusterAdmin) admin).find(query, damage -> {
+            if (skipped.size() < MAX_NAMED_DAMAGE) {
+                skipped.add(damage);
+            }
+        });
     }
 }

@@ -43,14 +43,19 @@ public final class DamageReports {
         }
         return failure.toBuilder()
                 .setMessage(message)
+                .setDamageStart(lastContents.firstOffset())
                 .setDamageEnd(lastContents.endOffset())
                 .build();
     }
 
-    /** A timed or transactional message gets its offset after the entry that holds it. */
+    /** A timed or transactional message gets its offset after the entry that holds it, and a carried one before. The offsets between are intact. */
     static Failure including(QueueEntry batch, Failure failure) {
-        return failure.getCode() == ErrorCode.DAMAGED_DATA.id() && failure.getDamageEnd() < batch.endOffset()
-                ? failure.toBuilder().setDamageEnd(batch.endOffset()).build()
+        return failure.getCode() == ErrorCode.DAMAGED_DATA.id()
+                        && (failure.getDamageEnd() < batch.endOffset() || failure.getDamageStart() > batch.baseOffset())
+                ? failure.toBuilder()
+                        .setDamageStart(batch.baseOffset())
+                        .setDamageEnd(batch.endOffset())
+                        .build()
                 : failure;
     }
 }

@@ -36,9 +36,10 @@ final class DeadLetterRoutes {
 
     private static final Shape<Listing> LISTING = new Shape<Listing>()
             .including(Page.shape(MessageJson.DEAD_LETTER), Listing::page)
-            .with("pending", JsonType.INT, Listing::pending);
+            .with("pending", JsonType.INT, Listing::pending)
+            .with("unreadable", JsonType.INT, Listing::unreadable);
 
-    private record Listing(Page<DeadLetter> page, long pending) {}
+    private record Listing(Page<DeadLetter> page, long pending, long unreadable) {}
 
     private DeadLetterRoutes() {}
 
@@ -76,7 +77,7 @@ final class DeadLetterRoutes {
                         ? null
                         : Page.key(next.partition().topic(), next.partition().partition(), next.number()),
                 List.of());
-        return new Listing(items, page.pending());
+        return new Listing(items, page.pending(), page.unreadable());
     }
 
     private static DeadLetter show(Input in) {

@@ -7,12 +7,15 @@ import io.raftmq.client.Filter;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageView;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.ops.LossAudit;
 import io.raftmq.client.ops.MessageOps;
+import io.raftmq.client.ops.json.JsonType;
 import io.raftmq.client.ops.json.LedgerJson;
 import io.raftmq.client.ops.json.MessageJson;
 import io.raftmq.client.ops.json.PrettyJson;
 import io.raftmq.client.ops.json.ResultJson;
+import io.raftmq.client.ops.json.Shape;
 import io.raftmq.client.ops.json.TraceJson;
 import io.raftmq.client.ops.search.IdResolver;
 import java.time.Instant;
@@ -31,6 +34,12 @@ final class MessageRoutes {
     private static final String MESSAGE = "/messages/{id}";
     private static final int MAX_PAGE_BYTES = 8 << 20;
     private static final int MAX_SCANS = 3;
+
+    private static final Shape<Found> FOUND = new Shape<Found>()
+            .including(Page.shape(MessageJson.MESSAGE), Found::page)
+            .with("skipped", JsonType.TEXT.list(), Found::skipped);
+
+    private record Found(Page<MessageView> page, List<String> skipped) {}
 
     /** A scan may read a whole topic, and holds one of the server's few workers meanwhile. */
     private final Semaphore scans = new Semaphore(MAX_SCANS);
@@ -55,7 +64,8 @@ final class MessageRoutes {
                 .with("from:time", "Stored at or after this time")
                 .with("to:time", "Stored before this time")
                 .with("partition:int", "Only this partition")
-                .returnsPage(MessageJson.MESSAGE, in -> routes.scan(() -> query(in)));
+                .with(Page.PARAMETERS)
+                .returns(FOUND, in -> routes.scan(() -> query(in)));
         api.read(
                         "auditTopic",
                         "/topics/{topic}/audit",
@@ -103,7 +113,21 @@ final class MessageRoutes {
         }
     }
 
-    private static Page<MessageView> query(Input in) {
+    /** Damage must not look like "no such message". */
+    private static Found query(Input in) {
+        List<RaftMqException> skipped = new ArrayList<>();
+        Page<MessageView> page = query(in, skipped);
+        if (page.items().isEmpty() && !skipped.isEmpty()) {
+            throw skipped.get(0);
+        }
+        return new Found(
+                page,
+                skipped.stream()
+                        .map(damage -> String.valueOf(damage.getMessage()))
+                        .toList());
+    }
+
+    private static Page<MessageView> query(Input in, List<RaftMqException> skipped) {
         MessageQuery query = new MessageQuery(
                 in.topic(),
                 -1,
@@ -119,7 +143,7 @@ final class MessageRoutes {
         long bytes = 0;
         for (int partition :
                 TopicRoutes.partitions(in, after == null ? 0 : after.id().partition())) {
-            try (Stream<MessageView> messages = find(in, query.in(partition), after)) {
+            try (Stream<MessageView> messages = find(in, query.in(partition), after, skipped)) {
                 for (Iterator<MessageView> rest = messages.iterator(); rest.hasNext(); ) {
                     MessageView message = rest.next();
                     found.add(message);
@@ -133,13 +157,14 @@ final class MessageRoutes {
         return page(found, limit);
     }
 
-    private static Stream<MessageView> find(Input in, MessageQuery query, @Nullable Cursor after) {
+    private static Stream<MessageView> find(
+            Input in, MessageQuery query, @Nullable Cursor after, List<RaftMqException> skipped) {
         if (after == null || after.id().partition() != query.partition()) {
-            return in.admin().find(query);
+            return MessageOps.find(in.admin(), query, skipped);
         }
         // Store times never decrease within a partition's queue, so the search can resume at the cursor's.
         MessageQuery rest = after.id().held() ? query : query.between(after.storeTime(), query.to());
-        return in.admin().find(rest).filter(message -> after.precedes(message.id()));
+        return MessageOps.find(in.admin(), rest, skipped).filter(message -> after.precedes(message.id()));
     }
 
     private static Page<MessageView> page(List<MessageView> found, int count) {

@@ -1,8 +1,10 @@
 package io.raftmq.broker.gateway.remoting.query;
 
+import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.FanOut;
+import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.StoredRecord;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
@@ -45,6 +47,8 @@ final class KeySearch {
     /** Owned by the event loop. */
     private boolean ended;
 
+    private volatile @Nullable CallFailedException damage;
+
     private record Position(long storeTimeMs, int partition, long offset) {
         static final Comparator<Position> ORDER = Comparator.comparingLong(Position::storeTimeMs)
                 .thenComparingInt(Position::partition)
@@ -65,7 +69,7 @@ final class KeySearch {
         this.archive = archive;
     }
 
-    /** The encoded messages, oldest first. */
+    /** The encoded messages, oldest first. The protocol has no partial result, so a damaged object fails it only if nothing else matches. */
     CompletableFuture<List<byte[]>> run() {
         return FanOut.partitions(
                         topic.partitions(),
@@ -78,13 +82,28 @@ final class KeySearch {
 
     private CompletableFuture<Boolean> page(FindMessagesRequest request) {
         return archive.read(() -> exchange.call(Request.of(ApiKey.FIND_MESSAGES, request)))
-                .thenCompose(response -> collect(request.getPartition(), response)
-                        .thenCompose(wantsMore -> wantsMore
-                                        && !ended
-                                        && !response.header().getDone()
-                                        && exchange.connection().isOpen()
-                                ? page(next(request, response.header()))
-                                : CompletableFuture.completedFuture(true)));
+                .handle((response, thrown) -> thrown != null
+                        ? pageBeforeDamage(request, thrown)
+                        : collect(request.getPartition(), response)
+                                .thenCompose(wantsMore -> pageIf(
+                                        wantsMore && !response.header().getDone(), next(request, response.header()))))
+                .thenCompose(rest -> rest);
+    }
+
+    private CompletableFuture<Boolean> pageIf(boolean more, FindMessagesRequest request) {
+        return more && !ended && exchange.connection().isOpen()
+                ? page(request)
+                : CompletableFuture.completedFuture(true);
+    }
+
+    private CompletableFuture<Boolean> pageBeforeDamage(FindMessagesRequest request, Throwable thrown) {
+        if (!(Futures.cause(thrown) instanceof CallFailedException failed)
+                || failed.failure().getDamageEnd() == 0) {
+            throw Futures.rethrow(thrown);
+        }
+        damage = failed;
+        long start = failed.failure().getDamageStart();
+        return pageIf(start > 0, request.toBuilder().setBeforeOffset(start).build());
     }
 
     /** A leader of 0.2.0 pages forwards, so its oldest matches are found. */
@@ -151,6 +170,9 @@ final class KeySearch {
     }
 
     private synchronized List<byte[]> results() {
+        if (matches.isEmpty() && damage != null) {
+            throw damage;
+        }
         return List.copyOf(matches.values());
     }
 }

@@ -18,7 +18,9 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
+import io.raftmq.client.FailureCode;
 import io.raftmq.client.MessageId;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.ops.Losses;
 import io.raftmq.client.wire.ApiKey;
@@ -144,6 +146,14 @@ public final class DeadLetterActions {
                 DeadLetterPage page = admin.deadLetters(group, filter.withUntil(until), null, rate);
                 resent += resendListed(request, group, page.letters());
                 more = page.next() != null;
+                if (!more && page.unreadable() > 0) {
+                    throw new RaftMqException(
+                            FailureCode.DAMAGED_DATA,
+                            false,
+                            false,
+                            "resent " + resent + "; " + page.unreadable()
+                                    + " were left because their key or tag is in a damaged archived object");
+                }
             } else {
                 int share = Math.min(rate, ids.size());
                 resent += selections(filter, ids.subList(0, share))

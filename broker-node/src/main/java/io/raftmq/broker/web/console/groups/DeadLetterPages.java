@@ -91,6 +91,9 @@ public final class DeadLetterPages {
             return page.add(new Block.Notice(
                     Tone.BAD, text(HttpError.of(e).message()), onlyCopies ? copies(group) : Cell.NONE));
         }
+        if (found.unreadable() > 0) {
+            page.add(new Block.Notice(Tone.BAD, label("dead.unreadable", count(found.unreadable())), Cell.NONE));
+        }
         if (found.pending() > 0) {
             page.add(new Block.Notice(Tone.WARN, label("dead.pending", count(found.pending())), copies(group)));
         } else if (cluster.topic(SystemTopic.DEAD.of(group)).isPresent()) {
@@ -240,6 +243,13 @@ public final class DeadLetterPages {
                     throw HttpError.badRequest(
                             "an export holds at most 10,000 dead letters and 16 MiB; narrow it by topic or time");
                 }
+            }
+            if (page.unreadable() > 0) {
+                throw new RaftMqException(
+                        FailureCode.DAMAGED_DATA,
+                        false,
+                        false,
+                        "some keys and tags are in a damaged archived object; export without a key or tag, or use raftmq dlq export");
             }
             next = page.next();
         } while (next != null);
