@@ -106,7 +106,10 @@ public final class MessageOps {
 
     /** As {@link Admin#find}, but adds the failures of the first ten damaged archived objects to {@code skipped}. */
     public static Stream<MessageView> find(Admin admin, MessageQuery query, List<RaftMqException> skipped) {
-        return ((ClusterAdmin) admin).find(query, damage -> {
+        if (!(admin instanceof ClusterAdmin cluster)) {
+            return admin.find(query);
+        }
+        return cluster.find(query, damage -> {
             if (skipped.size() < MAX_NAMED_DAMAGE) {
                 skipped.add(damage);
             }
