@@ -79,9 +79,7 @@ public final class TierSettings {
         StoreSettings store = read(values);
         if (store.isS3()) {
             try {
-                if (store.keys().isLocal()) {
-                    store.keys().open(values.environment(), store.region(), store.timeout());
-                }
+                store.checkUsable(values.environment());
             } catch (IOException | IllegalArgumentException e) {
                 return Stream.of("tier.store cannot be used: " + inSettingNames(String.valueOf(e.getMessage())));
             }

@@ -69,6 +69,24 @@ class TierSettingsTest {
         assertThat(load(withFile).warnings()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "region, eu-west-1, https://hunter2",
+        "region, my_site.1, eu/hunter2",
+        "credentials-endpoint, http://127.0.0.1:9/keys, 127.0.0.1:9/hunter2",
+        "credentials-endpoint, https://127.0.0.1:9, http://127.0.0.1:9/{hunter2"
+    })
+    void anUnusableRegionOrCredentialsEndpointIsAWarning(String key, String valid, String wrong)
+            throws ConfigException {
+        String setting = S3 + "tier.s3.credentials=container tier.s3." + key + "=";
+        assertThat(load(setting + valid).warnings()).isEmpty();
+        assertThat(load(setting + wrong).warnings())
+                .singleElement()
+                .asString()
+                .contains("tier.s3." + key)
+                .doesNotContain("hunter2");
+    }
+
     @Test
     void aBucketWithoutItsSchemeIsAWarning() throws ConfigException {
         assertThat(load("tier.store=bucket/mq").warnings())

@@ -98,8 +98,17 @@ final class RoleKeys {
     }
 
     private URI address(String variable, Supplier<String> standard) {
-        String url = endpoint != null ? endpoint : variable(variable).orElseGet(standard);
-        String problem = (endpoint != null ? "--s3-credentials-endpoint" : variable) + " must be an http or https URL";
+        return endpoint != null
+                ? parseEndpoint(endpoint)
+                : parse(variable, variable(variable).orElseGet(standard));
+    }
+
+    static URI parseEndpoint(String url) {
+        return parse("--s3-credentials-endpoint", url);
+    }
+
+    private static URI parse(String name, String url) {
+        String problem = name + " must be an http or https URL";
         if (!url.matches("https?://[^/@?#\\s]+(/\\S*)?")) {
             throw new IllegalArgumentException(problem);
         }

@@ -35,6 +35,19 @@ public record StoreSettings(
         }
     }
 
+    /** Throws {@link IllegalArgumentException} for mistakes that otherwise show only when an S3 store is used. Asks no server. */
+    public void checkUsable(Map<String, String> environment) throws IOException {
+        // These characters separate the parts of a signature's header.
+        if (region.chars().anyMatch(c -> c <= ' ' || c > '~' || c == '/' || c == ',')) {
+            throw new IllegalArgumentException("--s3-region or AWS_REGION must be a name such as us-east-1");
+        }
+        if (keys.isLocal()) {
+            keys.open(environment, region, timeout);
+        } else if (keys.endpoint() != null) {
+            RoleKeys.parseEndpoint(keys.endpoint());
+        }
+    }
+
     /** A URL with access keys and a broken scheme would otherwise become a directory, whose name is shown everywhere. */
     private boolean hasAccessKeys() {
         return location.matches("(?s)[^/]{2,}:.+@.*") && !new File(location).exists();
