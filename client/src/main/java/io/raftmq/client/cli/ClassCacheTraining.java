@@ -1,5 +1,6 @@
 package io.raftmq.client.cli;
 
+import io.raftmq.client.wire.text.Terminal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -6,6 +6,7 @@ import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.cli.support.Units;
 import io.raftmq.client.ops.Syntax;
 import io.raftmq.client.wire.text.Arguments;
+import io.raftmq.client.wire.text.Terminal;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStream;

@@ -12,6 +12,7 @@ import io.raftmq.client.ops.Warned;
 import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.wire.FilterSlips;
 import io.raftmq.client.wire.Printable;
+import io.raftmq.client.wire.text.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

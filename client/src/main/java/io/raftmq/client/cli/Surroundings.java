@@ -1,5 +1,6 @@
 package io.raftmq.client.cli;
 
+import io.raftmq.client.wire.text.Terminal;
 import java.nio.file.Path;
 
 /**

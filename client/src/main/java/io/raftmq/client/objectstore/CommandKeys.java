@@ -1,6 +1,7 @@
 package io.raftmq.client.objectstore;
 
 import io.raftmq.client.wire.text.Sizes;
+import io.raftmq.client.wire.text.Terminal;
 import io.raftmq.client.wire.text.TextFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -17,9 +18,12 @@ record CommandKeys(String command, Duration timeout) implements KeySource {
 
     @Override
     public AccessKeys read() throws IOException {
+        Terminal terminal = Terminal.ofThisProcess();
         Process process = new ProcessBuilder("/bin/sh", "-c", command)
                 .redirectError(
-                        System.console() == null ? ProcessBuilder.Redirect.DISCARD : ProcessBuilder.Redirect.INHERIT)
+                        terminal.in() && terminal.err()
+                                ? ProcessBuilder.Redirect.INHERIT
+                                : ProcessBuilder.Redirect.DISCARD)
                 .start();
         FutureTask<String> output = new FutureTask<>(() -> output(process)); // reading a pipe has no timeout
         Thread reader = new Thread(output, "credentials-command");

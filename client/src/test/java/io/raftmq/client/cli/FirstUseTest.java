@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.wire.text.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

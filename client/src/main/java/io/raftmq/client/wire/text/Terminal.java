@@ -1,4 +1,4 @@
-package io.raftmq.client.cli;
+package io.raftmq.client.wire.text;
 
 import java.io.Console;
 import java.io.IOException;
@@ -6,10 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Which of the standard streams are connected to a terminal. */
-record Terminal(boolean in, boolean out, boolean err) {
-    static final Terminal NONE = new Terminal(false, false, false);
+public record Terminal(boolean in, boolean out, boolean err) {
+    public static final Terminal NONE = new Terminal(false, false, false);
 
-    static Terminal ofThisProcess() {
+    public static Terminal ofThisProcess() {
         try {
             return new Terminal(isTerminal(0), isTerminal(1), isTerminal(2));
         } catch (IOException notLinux) {
