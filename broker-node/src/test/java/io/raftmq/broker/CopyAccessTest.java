@@ -179,6 +179,29 @@ class CopyAccessTest {
                 .satisfies(letter -> assertThat(letter.message().properties()).containsValue("payments-us"));
     }
 
+    @Test
+    void aMemberWithSomeOfTheTopicsKeepsItsDeadLettersAndItsLedger() throws Exception {
+        consumeAndFail("payments-uk", "partial");
+        consumeAndFail("orders-uk", "partial");
+        user("clerk", "orders-uk", "partial");
+        try (RemotingProbe probe = gateway.loggedIn("clerk");
+                RaftMqClient client = gateway.connect("clerk", GuardedGateway.PASSWORD)) {
+            sendBack(probe, "orders-uk", "partial", -1);
+            assertThat(reads(client, "%DEAD%partial")).isFalse();
+            HttpResponse<String> ledger = get("clerk", "/api/v1/groups/partial/ledger");
+            assertThat(ledger.statusCode()).as(ledger.body()).isEqualTo(200);
+            Nodes.await(
+                    "a dead letter", () -> !topicsOfLetters(client, "partial").isEmpty());
+            assertThat(topicsOfLetters(client, "partial")).containsOnly("orders-uk");
+        }
+    }
+
+    private static List<String> topicsOfLetters(RaftMqClient client, String group) {
+        return client.admin().deadLetters(group, DeadLetterFilter.all(), null, 10).letters().stream()
+                .map(letter -> letter.topic())
+                .toList();
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
