@@ -324,7 +324,10 @@ public final class ClassicDecider {
         // A commit on a VIP port names no client, so it counts as far as any has pulled.
         if (request.getAction() != ClassicAction.CLASSIC_OVERWRITE
                 && !queue.resetPending()
-                && lost.mayBeLost(request.getClientId(), request.getOffset(), push, queue, now.groupMs())
+                && (lost.mayBeLost(request.getClientId(), request.getOffset(), push, queue, now.groupMs())
+                        || (push
+                                && firstPulls.mustRepeat(
+                                        request.getClientId(), request.getOffset(), queue, now.groupMs())))
                 && !(request.getVipPort() && request.getOffset() <= pulledOffset(name))) {
             return LostPositions.refusal(request.getOffset());
         }
@@ -498,7 +501,9 @@ public final class ClassicDecider {
     public void startWithPull(ReadFence fence, long offset, long version, Now now) {
         boolean fromStart = fence.getClassic().getFromStart();
         boolean split = fence.getClassic().getFilters().getSplit() || splits.containsKey(fence.getGroup());
-        if (!(fromStart || split) || fence.getClassic().getBroadcast() || pipeline.refused() != null) {
+        if (fence.getClassic().getBroadcast()
+                || pipeline.refused() != null
+                || !(fromStart || split || mustRepeat(fence, offset, now))) {
             return;
         }
         ClassicQueue queue = find(fence.getGroup());
@@ -515,6 +520,14 @@ public final class ClassicDecider {
             queue = formerOwners.refresh(queue, fence.getClassic().getRecreated(), now.groupMs());
             store(fence.getGroup(), first == offset ? queue.at(first) : queue.resetTo(first), version, now);
         }
+    }
+
+    private boolean mustRepeat(ReadFence fence, long offset, Now now) {
+        ClassicPull pull = fence.getClassic();
+        return pull.getOwnOffset()
+                && pull.getOrigin() == ClassicOrigin.CLASSIC_KEPT
+                && !pull.getLite()
+                && firstPulls.mustRepeat(pull.getClientId(), offset, find(fence.getGroup()), now.groupMs());
     }
 
     /** Whether the pull needs {@link #storeFirstPull}: it is the first of its group, or the first in a split. */

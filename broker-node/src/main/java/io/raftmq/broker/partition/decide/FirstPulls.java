@@ -7,7 +7,7 @@ import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.client.wire.proto.ClassicOrigin;
 import io.raftmq.client.wire.proto.ClassicPull;
 
-/** Where a classic group began that has not committed yet. If its queue is split, all filters start there. */
+/** Where a classic group began that has not committed yet. If its queue is split, all filters start there, and so do push consumers after a recovery. */
 final class FirstPulls {
     private final Pipeline pipeline;
     private final PartitionState applied;
@@ -52,7 +52,6 @@ final class FirstPulls {
         if (!isUnknown(queue)) {
             first = Math.min(first, queue.marks().firstPulled());
         } else if (pull.getOrigin() == ClassicOrigin.CLASSIC_KEPT && mayBeForgotten(start, nowMs)) {
-
             return start;
         }
         return first > applied.head.endOffset() ? start : Math.max(start, Math.min(first, reads.firstFetched(group)));
@@ -62,7 +61,26 @@ final class FirstPulls {
     private boolean mayBeForgotten(long start, long nowMs) {
         return pipeline.keepsClassicPositions()
                 ? lost.arePossible(nowMs)
-                : reads.hasInheritedMessages()
-                        && QueueAge.isYoung(start, applied.head.storedBytes() - applied.head.trimmedBytes());
+                : reads.hasInheritedMessages() && isYoung(start);
+    }
+
+    /**
+     * Whether a push consumer must return to where its group began. A recovery that lost all the group's offsets may also have lost its
+     * retries, and that it had other filters. In an old queue without the mark, the start could be a history that it never wanted.
+     */
+    boolean mustRepeat(String client, long offset, ClassicQueue queue, long nowMs) {
+        if (queue.offset() != CommittedOffset.NONE
+                || !pipeline.keepsClassicPositions()
+                || !lost.isUnverified(client, queue, nowMs)) {
+            return false;
+        }
+        long start = applied.head.logStart();
+        return (!isUnknown(queue) || isYoung(start))
+                && Math.min(offset, lost.firstDoubtful())
+                        > Math.max(start, queue.marks().firstPulled());
+    }
+
+    private boolean isYoung(long start) {
+        return QueueAge.isYoung(start, applied.head.storedBytes() - applied.head.trimmedBytes());
     }
 }

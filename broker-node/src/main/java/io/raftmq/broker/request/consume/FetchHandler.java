@@ -129,6 +129,7 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
     private void commitWithPull(ReadFence fence, long offset, PartitionRuntime partition) {
         if (fence.getClassic().getCommitOffset() > 0
                 || fence.getClassic().getFromStart()
+                || fence.getClassic().getOwnOffset()
                 || fence.getClassic().hasFilters()) {
             long version = partitions.subscriptionVersion(fence.getGroup());
             partition.whileLeading(leader -> {

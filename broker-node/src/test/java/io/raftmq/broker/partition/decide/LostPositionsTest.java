@@ -10,6 +10,7 @@ import io.raftmq.broker.partition.model.OffsetReuse;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicAction;
+import io.raftmq.client.wire.proto.ClassicOrigin;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ReadFence;
@@ -67,6 +68,30 @@ class LostPositionsTest {
 
         assertThat(pull(own("late").setCommitOffset(3), 3)).isNull();
         assertThat(p.committed(commit(by("late"), 9)).offset()).isEqualTo(9);
+    }
+
+    @Test
+    void aPushConsumerWhoseGroupLostItsOffsetRepeatsAYoungQueue() {
+        recover();
+        assertThat(pull(kept("seeking").setLite(true), 9)).isNull();
+        assertThat(pull(kept("new"), 0)).isNull();
+        assertThat(queue().offset()).isEqualTo(-1);
+
+        p.refused(commit(by("a"), 9), ErrorCode.POSITION_RESET);
+        assertThat(pull(kept("a").setCommitOffset(9), 9)).isEqualTo(ErrorCode.POSITION_RESET);
+        assertThat(queue().offset()).isZero();
+        assertThat(pull(kept("a"), 0)).isNull();
+        assertThat(p.committed(commit(by("a"), 9)).offset()).isEqualTo(9);
+    }
+
+    @Test
+    void itReturnsOnlyToTheGroupsFirstPullIfThatSurvived() {
+        var first = ReadFence.newBuilder().setGroup("g").setClassic(kept("a"));
+        p.leader.classic().storeFirstPull(first.build(), 4, 1, now());
+        p.commitAll();
+        recover();
+        assertThat(pull(kept("a").setCommitOffset(9), 9)).isEqualTo(ErrorCode.POSITION_RESET);
+        assertThat(queue().offset()).isEqualTo(4);
     }
 
     @Test
@@ -133,6 +158,10 @@ class LostPositionsTest {
         return ClassicPull.newBuilder().setClientId(client).setOwnOffset(true);
     }
 
+    private static ClassicPull.Builder kept(String client) {
+        return own(client).setOrigin(ClassicOrigin.CLASSIC_KEPT);
+    }
+
     private static ClassicQueueRequest.Builder by(String client) {
         return ClassicQueueRequest.newBuilder()
                 .setGroup("g")
@@ -152,6 +181,7 @@ class LostPositionsTest {
 
     private ErrorCode pull(ClassicPull.Builder pull, long offset) {
         ReadFence fence = ReadFence.newBuilder().setGroup("g").setClassic(pull).build();
+        p.leader.classic().startWithPull(fence, offset, 1, now());
         p.leader.classic().commitWithPull(fence, 1, now());
         p.leader.classic().verifyWithPull(fence, offset, 1, now());
         var refused = p.leader.classic().checkPull(fence, offset, now());

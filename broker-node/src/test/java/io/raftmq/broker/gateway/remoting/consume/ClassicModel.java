@@ -129,9 +129,13 @@ final class ClassicModel {
         settle();
     }
 
-    /** A known limit: if a recovery loses all of a group's offsets, nothing tells that its filters differed before they became one. */
+    /**
+     * A known limit: if a recovery loses all of a group's offsets, nothing tells that its filters differed before they became one. Only
+     * a push consumer of a young queue is known to have begun at the start; any other might be given a history that it never wanted.
+     */
     private void waiveForgottenSplit() {
         if (kind != Kind.BROADCAST
+                && (kind == Kind.LITE_PULL || queue.start() > 0)
                 && happened.contains(Action.CHANGE_FILTER)
                 && gateway.filters.size() == 1
                 && queue.committed() < 0) {

@@ -160,7 +160,7 @@ final class ModelQueue {
         ClassicDecider classic = partition.leader.classic();
         ReadFence fence =
                 ReadFence.newBuilder().setGroup(GROUP).setClassic(pull).build();
-        if (pull.getCommitOffset() > 0 || pull.getFromStart() || pull.hasFilters()) {
+        if (pull.getCommitOffset() > 0 || pull.getFromStart() || pull.getOwnOffset() || pull.hasFilters()) {
             classic.startWithPull(fence, offset, 1, now());
             classic.commitWithPull(fence, 1, now());
         }
