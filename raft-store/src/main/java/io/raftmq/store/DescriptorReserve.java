@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 @ChannelHandler.Sharable
 public final class DescriptorReserve extends ChannelInboundHandlerAdapter {
     /** How many files the process may open. */
-    public static final long LIMIT =
+    private static final long LIMIT =
             ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                             && unix.getMaxFileDescriptorCount() > 0
                     ? unix.getMaxFileDescriptorCount()

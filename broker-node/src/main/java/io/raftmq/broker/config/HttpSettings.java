@@ -1,6 +1,5 @@
 package io.raftmq.broker.config;
 
-import io.raftmq.client.wire.proto.ConfigOrigin;
 import java.util.List;
 
 /** Reads and checks the {@code http.*} settings other than the port. */
@@ -21,15 +20,12 @@ final class HttpSettings {
         if (login && values.text(Setting.ACCESS).equals("off")) {
             values.problem(Setting.HTTP_MONITORING, "login needs users: set access=accept or access=require");
         }
-        int connections = values.integer(Setting.HTTP_MAX_CONNECTIONS);
         return new BrokerConfig.Http(
                 tls,
                 values.oneOf(Setting.HTTP_ADMIN, List.of("false", "auto", "true")),
                 values.names(Setting.HTTP_HOSTS),
                 login,
-                values.origin(Setting.HTTP_MAX_CONNECTIONS.key()) == ConfigOrigin.ORIGIN_DEFAULT
-                        ? ScaledDefaults.httpConnections(connections)
-                        : connections,
+                values.integer(Setting.HTTP_MAX_CONNECTIONS),
                 values.integer(Setting.HTTP_MAX_REQUEST));
     }
 }

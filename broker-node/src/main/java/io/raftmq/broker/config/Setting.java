@@ -197,7 +197,7 @@ public enum Setting {
             16,
             100_000,
             "Open HTTP connections. At the limit, the one that has been idle or slow for longest is closed. Three"
-                    + " quarters may have an API or console request in flight. Unless set, at most a quarter of the file descriptors."),
+                    + " quarters may have an API or console request in flight."),
     HTTP_MAX_REQUEST("http.max-request", ValueKind.SIZE, "8MiB", 1 << 10, 256 << 20, "The largest HTTP request body."),
     ADVERTISED_HOST(
             "advertised.host",
@@ -544,7 +544,7 @@ public enum Setting {
             "4096",
             1,
             1_000_000,
-            "Maximum number of open client connections. Unless set, a running node raises it to one per 64 KiB of heap, and limits it to half of its file descriptors."),
+            "Maximum number of open client connections. Unless set, a running node raises it to one per 64 KiB of heap, up to half of its file descriptors."),
     NET_MAX_CONNECTIONS_PER_ADDRESS(
             "net.max-connections-per-address",
             ValueKind.INTEGER,

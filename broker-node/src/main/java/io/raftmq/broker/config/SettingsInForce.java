@@ -32,7 +32,7 @@ public final class SettingsInForce {
         overrides.stream()
                 .filter(each -> each.getNodeId() == config.nodeId())
                 .forEach(each -> lay(each, ConfigOrigin.ORIGIN_NODE_OVERRIDE));
-        replaceDefault(Setting.NET_MAX_CONNECTIONS, machine.connections(number(Setting.NET_MAX_CONNECTIONS)));
+        raiseDefault(Setting.NET_MAX_CONNECTIONS, machine.connections());
         raiseDefault(
                 Setting.NET_MAX_CONNECTIONS_PER_ADDRESS,
                 ScaledDefaults.connectionsPerAddress(number(Setting.NET_MAX_CONNECTIONS)));
@@ -48,12 +48,8 @@ public final class SettingsInForce {
     }
 
     private void raiseDefault(Setting setting, long value) {
-        replaceDefault(setting, Math.max(value, number(setting)));
-    }
-
-    private void replaceDefault(Setting setting, long value) {
         ConfigEntry entry = Objects.requireNonNull(entries.get(setting.key()));
-        if (entry.getOrigin() == ConfigOrigin.ORIGIN_DEFAULT && value != number(setting)) {
+        if (entry.getOrigin() == ConfigOrigin.ORIGIN_DEFAULT && value > number(setting)) {
             String text = setting.kind().text(Math.min(value, setting.max()));
             entries.put(setting.key(), entry.toBuilder().setValue(text).build());
         }

@@ -131,8 +131,7 @@ class LiveSettingsTest {
         assertThat(scaled("", large)).containsExactly(131_072L, 98_304L, 24L << 20);
         assertThat(scaled("", new ScaledDefaults(8L << 30, 20_000, 1L << 50)))
                 .containsExactly(10_000L, 7_500L, 128L << 20);
-        assertThat(scaled("", new ScaledDefaults(8L << 30, 1_024, 1 << 30))).startsWith(512L);
-        assertThat(scaled("", new ScaledDefaults(64 << 20, 16_384, 1 << 30))).containsExactly(4_096L, 3_072L, 8L << 20);
+        assertThat(scaled("", new ScaledDefaults(64 << 20, 1_024, 1 << 30))).containsExactly(4_096L, 3_072L, 8L << 20);
         assertThat(scaled("net.max-connections=4096\nnet.max-connections-per-address=1024\nscrub.rate=8MiB", large))
                 .containsExactly(4_096L, 1_024L, 8L << 20);
         assertThat(scaled("", large, override(0, "net.max-connections", "8000")))
