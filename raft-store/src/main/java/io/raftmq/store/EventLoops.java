@@ -80,10 +80,12 @@ public final class EventLoops implements AutoCloseable {
 
     /** Returns a server bootstrap that spreads connections over the loops. */
     public ServerBootstrap listening() {
-        return new ServerBootstrap()
-                .group(loops)
-                .channel(EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
-                .handler(DescriptorReserve.CLIENT_PORTS);
+        return new ServerBootstrap().group(loops).channel(serverChannelType()).handler(DescriptorReserve.CLIENT_PORTS);
+    }
+
+    /** Returns the type of listening socket that these loops can serve. */
+    public Class<? extends ServerChannel> serverChannelType() {
+        return EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
     /** Returns a listening socket that these loops can serve, for a library that has its own bootstrap. */

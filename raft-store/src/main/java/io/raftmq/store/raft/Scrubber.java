@@ -36,7 +36,7 @@ public final class Scrubber {
     private volatile ScrubProgress progress;
     private volatile List<String> corruptFiles = List.of();
 
-    private volatile ScrubStep lastStep = (acceptLoss, pace, found) -> {};
+    private volatile ScrubStep lastStep = (pace, found) -> {};
     private @Nullable ScrubPass current;
     private @Nullable ScrubPass lastRequested;
     private boolean lastAcceptsLoss;

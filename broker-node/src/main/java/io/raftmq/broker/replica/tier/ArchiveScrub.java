@@ -62,6 +62,11 @@ public final class ArchiveScrub implements ScrubStep, AutoCloseable {
     }
 
     @Override
+    public void run(LongConsumer pace, Consumer<ScrubFinding> found) {
+        run(false, pace, found);
+    }
+
+    @Override
     public void run(boolean acceptLoss, LongConsumer pace, Consumer<ScrubFinding> found) {
         runOn(Thread.currentThread());
         try {
