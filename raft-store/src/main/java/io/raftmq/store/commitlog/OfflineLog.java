@@ -208,12 +208,28 @@ public final class OfflineLog implements AutoCloseable {
 
     /** Whether an unreadable entry lies behind the last fsync that the log proves, so that a crash may have torn its write. */
     public boolean mayBeTorn(GroupId group, long index) {
+        return mayBeUnsynced(group, index) && (index <= 1 || positions.get(key(group, index - 1)) != null);
+    }
+
+    private boolean mayBeUnsynced(GroupId group, long index) {
         byte[] next = corrupt ? null : positions.get(key(group, firstFound(group, index)));
-        if (next == null || (index > 1 && positions.get(key(group, index - 1)) == null)) {
+        if (next == null) {
             return false;
         }
         Position position = Position.decode(next);
         return position.segment() + position.offset() >= syncedUpTo;
+    }
+
+    /** The group's last index before any entry that a crash has torn. Later entries of that write may be intact. */
+    public long lastBeforeTornWrite(GroupId group) {
+        long last = bounds(group).last();
+        for (long index = last; index >= bounds(group).first() && mayBeUnsynced(group, index); index--) {
+            Entry entry = read(group, index);
+            if ((entry == null || !entry.intact()) && mayBeTorn(group, index)) {
+                last = index - 1;
+            }
+        }
+        return last;
     }
 
     /** Null if the entry's record was not found, or cannot be read. */

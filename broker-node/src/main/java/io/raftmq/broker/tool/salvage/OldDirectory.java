@@ -92,10 +92,13 @@ final class OldDirectory implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** A torn write does not count: the other replicas may have completed and acknowledged it. */
     private boolean isAhead(OldDirectory other, GroupId id) {
-        long own = term(id, lastIndex(id));
-        long theirs = other.term(id, other.lastIndex(id));
-        return own == theirs || own == 0 || theirs == 0 ? lastIndex(id) > other.lastIndex(id) : own > theirs;
+        long ownLast = log.lastBeforeTornWrite(id);
+        long theirLast = other.log.lastBeforeTornWrite(id);
+        long own = term(id, ownLast);
+        long theirs = other.term(id, theirLast);
+        return own == theirs || own == 0 || theirs == 0 ? ownLast > theirLast : own > theirs;
     }
 
     /** As of the end of the log. */
