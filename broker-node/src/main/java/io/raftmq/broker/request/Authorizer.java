@@ -24,7 +24,7 @@ record Authorizer(
         }
         String topic = name(topicUid);
         if (!rights.maySendTo(topic)) {
-            throw rights.maySee(topic)
+            throw mayName(topic)
                     ? refusal("send to topic " + topic, "--send " + topic)
                     : refusal("send to the topic with uid " + topicUid, "--send TOPIC");
         }
@@ -38,7 +38,7 @@ record Authorizer(
             return;
         }
         String topic = name(topicUid);
-        if (!rights.maySee(topic)) {
+        if (!mayName(topic)) {
             throw refusal("receive from the topic with uid " + topicUid, "--receive TOPIC");
         }
         toReceiveFrom(topic);
@@ -101,6 +101,10 @@ record Authorizer(
 
     void toAdminister(Object what) {
         throw refusal("call " + what, "--administrator");
+    }
+
+    private boolean mayName(String topic) {
+        return rights.isObserver() || rights.maySee(topic);
     }
 
     private String name(long topicUid) {

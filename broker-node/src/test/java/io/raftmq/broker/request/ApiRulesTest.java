@@ -133,7 +133,10 @@ class ApiRulesTest {
 
     /** On a cluster with the topics "orders" (1) and "invoices" (2). */
     private static Authorizer asked(NameSet send, NameSet receive, NameSet groups) {
-        User user = new User("billing", ANY, false, send, receive, groups);
+        return asked(new User("billing", ANY, false, send, receive, groups));
+    }
+
+    private static Authorizer asked(User user) {
         MetadataImage none = MetadataImage.EMPTY;
         PersistentMap<Long, Topic> topics = none.topics();
         for (String name : List.of("orders", "invoices")) {
@@ -240,6 +243,14 @@ class ApiRulesTest {
         assertThatThrownBy(() -> sender.toSendTo(2))
                 .hasMessageContaining("uid 2")
                 .hasMessageNotContaining("invoices");
+    }
+
+    @Test
+    void aRefusalNamesTheTopicToAnObserver() {
+        Authorizer observer = asked(
+                new User("support", ANY, false, NameSet.NONE, NameSet.NONE, NameSet.NONE, ByteString.EMPTY, true));
+        assertThatThrownBy(() -> observer.toReceiveFrom(2)).hasMessageContaining("may not receive from topic invoices");
+        assertThatThrownBy(() -> observer.toSendTo(2)).hasMessageContaining("may not send to topic invoices");
     }
 
     @Test
