@@ -74,7 +74,12 @@ class ClockJumpsTest {
             assertThat(QueueReader.read(client, "orders", 1).get(0).storeTime()).isEqualTo(stored);
             assertDelayHolds(client, "orders", () -> {});
 
+            Orders.command(cluster.node(1), 0, "consume orders --group audit --count 2");
             restart(cluster, Duration.ofDays(4));
+            Nodes.await(
+                    "the finding for consumed messages",
+                    () -> !suspended(client).isEmpty());
+            assertThat(suspended(client).get(0)).contains("0 unconsumed messages, 2 consumed messages,", "orders");
             assertThat(deleted(client)).as("after an outage").isZero();
             Thread.sleep(20_000);
             assertThat(deleted(client)).isEqualTo(2);

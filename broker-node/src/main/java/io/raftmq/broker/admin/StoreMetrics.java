@@ -86,6 +86,6 @@ final class StoreMetrics {
         meters.gauge(
                 "expiry.suspended.messages",
                 "Unconsumed messages, dead letters and open transactions that expire when the grace period ends",
-                () -> ClockWatch.pending(node.partitions()).total());
+                () -> ClockWatch.pending(node.partitions()).unfinished());
     }
 }

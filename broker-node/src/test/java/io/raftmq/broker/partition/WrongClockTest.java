@@ -104,7 +104,7 @@ class WrongClockTest {
         trueMs += YEAR;
         restart(0);
         assertThat(p.leader.expiryForecast().in(GRACE, RETENTION, any -> true, Set.of(), p.now))
-                .isEqualTo(new PendingExpiry(GRACE, 2, 1, 1));
+                .isEqualTo(new PendingExpiry(GRACE, 2, 1, 1, 1));
         assertThat(p.leader.logStartUnder(RETENTION, p.now)).as("a preview").isEqualTo(3);
         run(HOUR);
         trueMs += 30_000;

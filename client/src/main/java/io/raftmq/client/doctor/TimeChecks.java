@@ -31,6 +31,9 @@ final class TimeChecks {
                                     "unconsumed message",
                                     "unconsumed messages")
                             + ", "
+                            + Counts.of(
+                                    sum(topics, SuspendedExpiry::getConsumed), "consumed message", "consumed messages")
+                            + ", "
                             + Counts.of(sum(topics, SuspendedExpiry::getDeadLetters), "dead letter", "dead letters")
                             + " and "
                             + Counts.of(

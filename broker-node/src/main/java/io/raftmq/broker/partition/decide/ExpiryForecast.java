@@ -59,10 +59,12 @@ public final class ExpiryForecast {
                 ? view.head.logStart()
                 : Collections.min(positions.values());
         long endMs = nowMs + leftMs;
-        long kept = Math.max(consumed, trim.startUnder(retention, endMs));
+        long newStart = trim.startUnder(retention, endMs);
+        long kept = Math.max(consumed, newStart);
         return new PendingExpiry(
                 leftMs,
                 kept - consumed + byTimeToLive(kept, trusted, nowMs, endMs),
+                Math.max(0, Math.min(newStart, consumed) - view.head.logStart()),
                 letters(trusted, endMs),
                 view.transactions
                         .expired(trusted, endMs, view.transactions.size())

@@ -5,11 +5,12 @@ package io.raftmq.broker.partition.result;
  *
  * @param leftMs 0 if expiry is not suspended
  * @param messages that some group has not reached, or all if there is no group
+ * @param consumed the other messages
  */
-public record PendingExpiry(long leftMs, long messages, long deadLetters, long transactions) {
-    public static final PendingExpiry NONE = new PendingExpiry(0, 0, 0, 0);
+public record PendingExpiry(long leftMs, long messages, long consumed, long deadLetters, long transactions) {
+    public static final PendingExpiry NONE = new PendingExpiry(0, 0, 0, 0, 0);
 
-    public long total() {
+    public long unfinished() {
         return messages + deadLetters + transactions;
     }
 
@@ -17,6 +18,7 @@ public record PendingExpiry(long leftMs, long messages, long deadLetters, long t
         return new PendingExpiry(
                 Math.max(leftMs, other.leftMs),
                 messages + other.messages,
+                consumed + other.consumed,
                 deadLetters + other.deadLetters,
                 transactions + other.transactions);
     }

@@ -79,10 +79,11 @@ public final class ClockWatch {
             if (warnedAtMs.putIfAbsent(topic.getTopic(), nowMs) == null) {
                 LOG.warn(
                         "topic {}: expiry is suspended after a jump in time or an outage. In {} s the partitions led here will delete {} unconsumed"
-                                + " messages and {} dead letters, and roll back {} transactions. Check the clocks; to keep the data longer, raise retention.grace-period",
+                                + " messages, {} consumed messages and {} dead letters, and roll back {} transactions. Check the clocks; to keep the data longer, raise retention.grace-period",
                         topic.getTopic(),
                         topic.getLeftMs() / 1_000,
                         topic.getMessages(),
+                        topic.getConsumed(),
                         topic.getDeadLetters(),
                         topic.getTransactions());
             }
@@ -94,17 +95,18 @@ public final class ClockWatch {
         Map<String, PendingExpiry> byTopic = new TreeMap<>();
         for (PartitionRuntime partition : partitions.all()) {
             PendingExpiry pending = partition.status().pendingExpiry();
-            if (pending.total() > 0) {
+            if (pending.unfinished() + pending.consumed() > 0) {
                 image.topic(partition.id().topicUid())
                         .ifPresent(topic -> byTopic.merge(topic.name(), pending, PendingExpiry::plus));
             }
         }
         return byTopic.entrySet().stream()
-                .sorted(Comparator.comparingLong(topic -> -topic.getValue().total()))
+                .sorted(Comparator.comparingLong(topic -> -topic.getValue().unfinished()))
                 .map(topic -> SuspendedExpiry.newBuilder()
                         .setTopic(topic.getKey())
                         .setLeftMs(topic.getValue().leftMs())
                         .setMessages(topic.getValue().messages())
+                        .setConsumed(topic.getValue().consumed())
                         .setDeadLetters(topic.getValue().deadLetters())
                         .setTransactions(topic.getValue().transactions())
                         .build())
