@@ -17,6 +17,7 @@ import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.client.cli.RaftMqCli;
+import io.raftmq.simulation.Host;
 import io.raftmq.simulation.Simulation;
 import io.raftmq.store.GroupId;
 import java.io.OutputStream;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -76,6 +78,76 @@ final class SiteSalvageTest {
                 completesFromTheOtherDirectories();
                 repeatsNothingThatHasGoneSince();
             }
+        }
+    }
+
+    @Test
+    void archivedMessagesComeFromTheStoreInOrder() throws Exception {
+        assumeTrue(Simulation.isActive());
+        Path store = dir.resolve("tier");
+        try (SiteCluster sites = new SiteCluster(
+                dir,
+                3,
+                1,
+                Map.of("shutdown.transfer", "0s", "tier.store", store.toString(), "retention.check", "200ms"))) {
+            cluster = sites.cluster();
+            archiveAfterTheCut(sites);
+            for (int node : sites.ids(SiteCluster.A)) {
+                cluster.stop(node);
+            }
+            RecoverRun promotion = RecoverRun.on(cluster, 4, "--lost-nodes", "1,2,3", "--confirm");
+            assertThat(promotion.status()).as(promotion.output()).isZero();
+            cluster.start(4);
+            try (Orders orders = Orders.at(cluster.node(4))) {
+                admin = orders.client().admin();
+                String command = salvage(3) + " --confirm";
+                String withoutStore = run(4, command);
+                assertThat(bodies("tiered")).isEmpty();
+                assertThat(withoutStore).contains("--tier-store is missing");
+                assertThat(run(4, command + " --tier-store " + dir.resolve("typo")))
+                        .contains("lacks the object");
+                assertThat(run(4, salvage(3) + " --skip-missing-objects"))
+                        .contains("2 messages are", "Found 1 message");
+
+                run(0, command + " --tier-store " + store);
+                assertThat(bodies("tiered")).containsExactly("first", "second", "local");
+            }
+        }
+    }
+
+    /** Node 3 catches up by a snapshot, so not even its trimmed segments have the archived messages. */
+    private void archiveAfterTheCut(SiteCluster sites) throws Exception {
+        Orders.command(cluster.node(1), 0, "topic create tiered --partitions 1 --local-retention 1h");
+        sites.awaitCopied();
+        cluster.stop(4);
+        cluster.stop(3);
+        GroupId id = cluster.node(1).api().image().topic("tiered").orElseThrow().group(0);
+        try (Orders orders = Orders.at(cluster.node(1));
+                Producer producer = orders.client().producer()) {
+            ToLongFunction<String> send = body -> orders.client()
+                    .admin()
+                    .trace(producer.send(message("tiered", body).build()).messageId())
+                    .orElseThrow()
+                    .queuedIndex();
+            producer.send(message("tiered", "first").build());
+            long archived = send.applyAsLong("second");
+            Orders.command(cluster.node(1), 0, "topic alter tiered --local-retention 1s");
+            Nodes.await(
+                    "the messages have left the logs",
+                    () -> cluster.running().stream()
+                            .allMatch(node ->
+                                    node.view().store().group(id).orElseThrow().firstIndex() > archived));
+            Orders.command(cluster.node(1), 0, "topic alter tiered --local-retention 1h");
+            cluster.start(3);
+            long last = send.applyAsLong("local");
+            Nodes.await(
+                    "node 3 has caught up",
+                    () -> cluster.node(3)
+                            .view()
+                            .store()
+                            .group(id)
+                            .filter(group -> group.state().appliedIndex() >= last)
+                            .isPresent());
         }
     }
 
@@ -143,6 +215,7 @@ final class SiteSalvageTest {
             admin.cancelTimer(
                     producer.send(message("timed", "cancelled").deliverAt(due).build())
                             .messageId());
+            sendDelayWithWrongClock();
             copied.commit();
             conflict.commit();
             begin(transactions, "committed").commit();
@@ -159,6 +232,19 @@ final class SiteSalvageTest {
         }
     }
 
+    private void sendDelayWithWrongClock() throws Exception {
+        Host behind = new Host("behind");
+        behind.shiftClock(Duration.ofHours(-8));
+        behind.call(() -> {
+            try (Orders orders = Orders.at(cluster.node(1));
+                    Producer producer = orders.client().producer()) {
+                return producer.send(message("orders", "in an hour")
+                        .delay(Duration.ofHours(1))
+                        .build());
+            }
+        });
+    }
+
     private void refusesWrongInput() {
         assertThat(run(1, salvage(4))).contains("no promotion has left it behind");
         assertThat(run(1, "site salvage --dir " + dir)).contains("is not a node's data directory");
@@ -168,7 +254,7 @@ final class SiteSalvageTest {
 
     private void previews() {
         assertThat(run(0, salvage(3, 2, 1)))
-                .contains("Found 457 messages and 1 timer", "Topics to create: new", "Skipped deleted")
+                .contains("Found 457 messages and 2 timers", "Topics to create: new", "Skipped deleted")
                 .containsPattern(open + " +held +open +payments")
                 .containsPattern("held +conflict")
                 .doesNotContain("may have more");
@@ -204,6 +290,10 @@ final class SiteSalvageTest {
                 .containsExactlyElementsOf(Stream.of(List.of("copied"), BULK, List.of("key", "key again"))
                         .flatMap(List::stream)
                         .toList());
+        assertThat(admin.timers(new TopicPartition("orders", 0), null, 10)
+                        .get(0)
+                        .deliverAt())
+                .isBetween(due, Instant.now().plus(Duration.ofHours(1)));
         assertThat(bodies("held")).containsExactly("copied", "committed", "open");
         assertThat(bodies("uncopied")).containsExactly("in the backup", "after the backup");
         Nodes.await(

@@ -4,6 +4,7 @@ import io.raftmq.client.ClientOptions;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.cli.support.Salvage;
+import io.raftmq.client.objectstore.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -15,7 +16,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code raftmq site salvage}; {@link Salvage} does the work. */
@@ -69,6 +72,18 @@ final class SalvageCommand implements Callable<Integer> {
             description = "Where to keep temporary files. Default: the JVM's temporary directory")
     private Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
 
+    @Option(
+            names = "--tier-store",
+            paramLabel = "STORE",
+            description = "The lost nodes' tier.store, for messages that have left their disks. It is only read")
+    private @Nullable String tierStore;
+
+    @Option(names = "--skip-missing-objects", description = "Go on past archived messages whose objects are lost")
+    private boolean skipMissingObjects;
+
+    @Mixin
+    private S3Options s3 = new S3Options();
+
     SalvageCommand(RootCommand root) {
         this.root = root;
     }
@@ -80,10 +95,21 @@ final class SalvageCommand implements Callable<Integer> {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "the client jar cannot run 'site salvage'; use bin/raftmq from the release archive"));
         Set<MessageId> ids = commit.stream().map(MessageId::parse).collect(Collectors.toSet());
+        ObjectStore store = tierStore == null ? null : s3.open(tierStore, root);
         Deque<ClientOptions> logins = new ArrayDeque<>();
         try (RaftMqClient client = root.connect(logins::add)) {
             var job = new Salvage.Job(
-                    client.admin(), logins.getLast(), directories, temporary, topics, ids, confirm, list, root::print);
+                    client.admin(),
+                    logins.getLast(),
+                    directories,
+                    store,
+                    skipMissingObjects,
+                    temporary,
+                    topics,
+                    ids,
+                    confirm,
+                    list,
+                    root::print);
             return salvage.run(job) ? ExitCodes.OK : ExitCodes.INCOMPLETE;
         }
     }

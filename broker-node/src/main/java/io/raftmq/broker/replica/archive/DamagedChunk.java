@@ -50,6 +50,12 @@ public final class DamagedChunk {
         }
     }
 
+    /** One of the chunk's entries; null if it is damaged. */
+    public @Nullable BackupEntry entry(long index) {
+        int number = (int) (index - of.chunk().firstIndex());
+        return hasOwnHeader() ? entryAt(positions[number], number) : null;
+    }
+
     /** Divides the chunk so that no range has both intact and damaged entries. Empty if the header is not the chunk's. */
     List<ChunkRange> ranges(int rangeBytes) {
         if (!hasOwnHeader()) {

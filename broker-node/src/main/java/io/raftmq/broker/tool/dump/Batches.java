@@ -3,22 +3,20 @@ package io.raftmq.broker.tool.dump;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatch;
-import io.raftmq.store.GroupId;
 import io.raftmq.store.commitlog.OfflineLog;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a partition's batches from the log, and keeps the last entry and batch. */
 public final class Batches {
-    private final OfflineLog log;
-    private final GroupId group;
+    private final LongFunction<OfflineLog.@Nullable Entry> log;
     private long index = -1;
     private OfflineLog.@Nullable Entry entry;
     private int position = -1;
     private @Nullable RecordBatch batch;
 
-    public Batches(OfflineLog log, GroupId group) {
+    public Batches(LongFunction<OfflineLog.@Nullable Entry> log) {
         this.log = log;
-        this.group = group;
     }
 
     /** Null if it is missing or corrupt. A batch has a checksum of its own, so it may be intact in a corrupt entry. */
@@ -26,7 +24,7 @@ public final class Batches {
     RecordBatch read(long raftIndex, int at, int length) {
         if (raftIndex != index) {
             index = raftIndex;
-            entry = log.read(group, raftIndex);
+            entry = log.apply(raftIndex);
             position = -1;
         }
         if (at != position) {

@@ -30,7 +30,12 @@ final class PartitionDump {
         long unreplayed = Math.max(stored.appliedIndex(), 0) + 1;
         try {
             StatePrinter printer = new StatePrinter(
-                    stored.machine(), stored.appliedIndex(), lines, new Batches(log, id), selection, output);
+                    stored.machine(),
+                    stored.appliedIndex(),
+                    lines,
+                    new Batches(index -> log.read(id, index)),
+                    selection,
+                    output);
             unreplayed = stored.replay();
             timeline = stored.machine().timeline();
             printer.print();
@@ -51,7 +56,7 @@ final class PartitionDump {
                     lines + ": the log cannot be replayed from entry " + from
                             + " on; later messages are salvaged without offsets, and later group progress and dead letters are unknown");
         }
-        Batches batches = new Batches(log, id);
+        Batches batches = new Batches(index -> log.read(id, index));
         try (GapRuns missing = new GapRuns(output, lines + ": log entries")) {
             for (long index = Math.max(from, bounds.first()); index <= bounds.last(); index++) {
                 OfflineLog.Entry entry = log.read(id, index);

@@ -3,6 +3,7 @@ package io.raftmq.broker.tool.salvage;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
+import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.transaction.Decided;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 import io.raftmq.broker.partition.query.OwedMessages;
@@ -16,7 +17,6 @@ import io.raftmq.client.MessageView;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.store.GroupId;
-import io.raftmq.store.commitlog.OfflineLog;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -42,10 +42,10 @@ final class OldPartition {
     private long decisionsRead;
     private long unreadable;
 
-    OldPartition(GroupId id, PartitionMachine machine, OfflineLog log) {
+    OldPartition(GroupId id, PartitionMachine machine, OldEntries entries) {
         this.id = id;
         this.machine = machine;
-        this.batches = new Batches(log, id);
+        this.batches = new Batches(entries::read);
     }
 
     /** Visits what outlives retention, the queue in its order, the timers and the open transactions. A message may come twice. */
@@ -116,6 +116,7 @@ final class OldPartition {
                     Stranded.fingerprint(id, entry, slot, message),
                     message,
                     machine.timeline().toClock(entry.storeTimeMs()),
+                    0,
                     ""));
         }
     }
@@ -135,8 +136,17 @@ final class OldPartition {
                     Stranded.fingerprint(id, entry, entry.firstSlot(), message),
                     message,
                     machine.timeline().toClock(entry.storeTimeMs()),
+                    kind == Kind.TIMER ? dueMs(heldId, message) : 0,
                     producerGroup));
         }
+    }
+
+    /** A delay counts from its store time: the time in the message is by its sender's clock. */
+    private long dueMs(long heldId, MessageRecord timer) {
+        HeldRun run = machine.waiting().runOf(heldId);
+        return run == null || run.terms().clockMs() != 0
+                ? timer.deliverAtMs()
+                : machine.timeline().toClock(run.heldMs()) + run.terms().delayMs();
     }
 
     private boolean lacks(QueueEntry entry, long offset, Cut cut) {

@@ -106,8 +106,7 @@ final class SalvageReport implements Shown {
             if (job.list()) {
                 MessageRecord message = stranded.message();
                 Instant born = Instant.ofEpochMilli(message.bornMs());
-                Instant due =
-                        stranded.kind() == Stranded.Kind.TIMER ? Instant.ofEpochMilli(message.deliverAtMs()) : null;
+                Instant due = stranded.kind() == Stranded.Kind.TIMER ? Instant.ofEpochMilli(stranded.dueMs()) : null;
                 job.out()
                         .accept(Shown.of(
                                 Printable.line(label(stranded.kind()) + " " + stranded.id() + " topic=" + topic

@@ -122,7 +122,8 @@ final class SalvageRun {
                 gaps.accept("the log cannot be replayed from entry " + unreplayed
                         + " on; repeat the command without this directory");
             }
-            OldPartition old = new OldPartition(id, stored.machine(), directory.log());
+            OldPartition old = new OldPartition(
+                    id, stored.machine(), new OldEntries(id, stored.machine().archive(), directory.log(), job));
             Cut cut = cut(id, directory);
             if (cut.kept().getAfterIndex() == 0 && destination != null) {
                 FetchOffsetResponse bounds = destination.bounds();
@@ -143,7 +144,7 @@ final class SalvageRun {
                     .run(old, cut);
             if (old.unreadable() > 0) {
                 gaps.accept(Counts.of(old.unreadable(), "message is", "messages are")
-                        + " corrupt here, or only in tier.store; repeat the command without this directory");
+                        + " corrupt here, or lost in the store; repeat the command without this directory");
             }
             if (cut.hasUnnamedLoss()) {
                 gaps.accept(

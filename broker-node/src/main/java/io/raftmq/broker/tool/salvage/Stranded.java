@@ -18,10 +18,17 @@ import java.util.Objects;
  *
  * @param id in the old history
  * @param fingerprint the same on all old replicas, whether the message still waits there or is in the queue
+ * @param dueMs of a pending timer; otherwise 0
  * @param producerGroup of an open transaction; otherwise empty
  */
 record Stranded(
-        Kind kind, MessageId id, String fingerprint, MessageRecord message, long storeTimeMs, String producerGroup) {
+        Kind kind,
+        MessageId id,
+        String fingerprint,
+        MessageRecord message,
+        long storeTimeMs,
+        long dueMs,
+        String producerGroup) {
     /** The property in which a copy carries its fingerprint. */
     static final String PROPERTY = "raftmq.salvage-id";
 
@@ -67,7 +74,7 @@ record Stranded(
             MessageFields.setTransferKey(properties, fingerprint);
         }
         boolean timer = kind == Kind.TIMER;
-        long ageMs = kind == Kind.TRANSACTION ? 0 : Math.max(0, nowMs - Math.max(storeTimeMs, message.deliverAtMs()));
+        long ageMs = kind == Kind.TRANSACTION ? 0 : Math.max(0, nowMs - Math.max(storeTimeMs, dueMs));
         return new MessageRecord(
                 message.attributes() & ~MessageRecord.HALF,
                 message.bornMs(),
@@ -79,7 +86,7 @@ record Stranded(
                 properties,
                 message.flag(),
                 message.bornHost(),
-                timer ? message.deliverAtMs() : MessageRecord.UNSET,
+                timer ? dueMs : MessageRecord.UNSET,
                 timer ? message.delayLevel() : 0,
                 message.priority(),
                 message.transactionId(),
