@@ -63,6 +63,20 @@ class PausedNodesTest {
     }
 
     @Test
+    void throttledNodesKeepTheirLeadersAcrossAPause() throws Exception {
+        List<String> before = leaders();
+        throttle(Duration.ofSeconds(2));
+        for (int id = 1; id <= 3; id++) {
+            cluster.host(id).freeze(Duration.ofSeconds(3));
+        }
+        Thread.sleep(3_000);
+        throttle(Duration.ofSeconds(8));
+
+        assertThat(leaders()).isEqualTo(before);
+        assertThat(cluster.produce(uid, 0)).isZero();
+    }
+
+    @Test
     void aLeaderThatCouldNotBeReplacedGoesOnInItsTerm() throws Exception {
         int leader = cluster.leaderOf(uid);
         long term = termAt(leader, 0);
@@ -112,6 +126,15 @@ class PausedNodesTest {
             assertThat(since(start)).isLessThan(Duration.ofMillis(3_200));
         }
         assertThat(cluster.produce(uid, 1)).isOne();
+    }
+
+    /** As under a CPU quota, each node runs for a tenth of every period. No two run at the same time. */
+    private void throttle(Duration duration) throws InterruptedException {
+        long start = System.nanoTime();
+        for (int turn = 0; since(start).compareTo(duration) < 0; turn++) {
+            cluster.host(turn % 3 + 1).freeze(Duration.ofMillis(90));
+            Thread.sleep(33);
+        }
     }
 
     private void freezeAll(int leader, int leaderMs, int othersMs) {

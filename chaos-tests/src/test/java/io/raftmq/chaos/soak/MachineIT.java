@@ -6,7 +6,9 @@ import static io.raftmq.chaos.nemesis.FaultKind.DISK_FULL;
 import static io.raftmq.chaos.nemesis.FaultKind.DISK_SLOW;
 import static io.raftmq.chaos.nemesis.FaultKind.DISK_STALL;
 import static io.raftmq.chaos.nemesis.FaultKind.POWER_CUT_ALL;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.chaos.machine.CpuQuota;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,9 +65,16 @@ class MachineIT {
         DISKS.holds(cluster);
     }
 
-    /** Last: the first cut restarts all nodes with rebuilds turned off, which the disk faults need on. */
     @Test
     @Order(2)
+    void aStarvedClusterSettlesAfterPauses() throws IOException, InterruptedException {
+        assumeTrue(CpuQuota.missing().isEmpty(), () -> CpuQuota.missing().orElseThrow());
+        Starvation.requireSettling(cluster.readyFor(DISKS.turn()), Integer.getInteger("chaos.starved.partitions", 12));
+    }
+
+    /** Last: the first cut restarts all nodes with rebuilds turned off, which the disk faults need on. */
+    @Test
+    @Order(3)
     void whatWasAcknowledgedOutlivesThePowerOfAllNodes() throws IOException {
         POWER_CUTS.holds(cluster);
     }
