@@ -32,6 +32,8 @@ class SimulationReplayTest {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-Dsimulation.seed=" + Scheduler.SEED, "-Dsimulation.epoch=" + Clocks.EPOCH_MILLIS));
+        // The seed does not fix when a collection clears the log's weakly held entries, which are then read from disk.
+        command.addAll(List.of("-XX:-UseSerialGC", "-XX:+UseEpsilonGC", "-Xmx2g"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), SimulationReplayTest.class.getName()));
         Path log = Files.createDirectory(directory).resolve("log");
         Process process = new ProcessBuilder(command)
