@@ -11,6 +11,7 @@
 
   <properties>
     <rocketmq.version>5.5.0</rocketmq.version>
+    <rocketmq.tools.version>${rocketmq.version}</rocketmq.tools.version>
     <!-- What this client is released with, instead of the broker's versions. -->
     <netty.version>4.1.130.Final</netty.version>
     <protobuf.version>3.20.1</protobuf.version>
@@ -26,7 +27,7 @@
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-tools</artifactId>
-      <version>${rocketmq.version}</version>
+      <version>${rocketmq.tools.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
