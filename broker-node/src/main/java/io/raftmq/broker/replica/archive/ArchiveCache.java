@@ -388,7 +388,7 @@ public final class ArchiveCache implements AutoCloseable {
         }
     }
 
-    /** Fails a load that met damage, unless the chunk can be divided anew. */
+    /** Fails a load that met damage, unless the chunk can be split again. */
     private void examine(Load load, CacheSpace space, MalformedException damage) {
         ArchivedChunk chunk = load.key.chunk();
         try {

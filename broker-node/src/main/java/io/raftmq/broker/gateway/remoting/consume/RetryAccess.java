@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Serves a pull of a group's retry topic to a user who may read only some of the group's topics. The node fetches in its place and withholds
+ * Serves a pull of a group's retry topic to a user who may read only some of the group's topics. The node fetches on its behalf and withholds
  * the other topics' retries. Any other pull is fetched with the user's own permissions.
  */
 final class RetryAccess {

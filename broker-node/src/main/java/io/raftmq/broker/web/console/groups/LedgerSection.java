@@ -45,7 +45,7 @@ final class LedgerSection {
 
     private LedgerSection() {}
 
-    /** The whole page for a group's own user, who may not see the cluster's figures. */
+    /** The whole page for a group's own user, who may not see cluster statistics. */
     static Page page(WebRequest request) {
         String group = request.path("group");
         Page page = new Page(Section.GROUPS, text(group));
