@@ -119,6 +119,7 @@ class AdminHttpTest {
                 .containsPattern("(?m)^raftmq_send_seconds_bucket\\{le=\"\\+Inf\"\\} 1$")
                 .containsPattern("(?m)^raftmq_log_write_seconds_bucket\\{le=\"0\\.001\"\\} [0-9]+$")
                 .containsPattern("(?m)^raftmq_log_write_seconds_count [1-9]")
+                .containsPattern("(?m)^raftmq_log_fsyncs_total [1-9]")
                 .containsPattern("(?m)^raftmq_log_direct_read_bytes_total 0\\.0$")
                 .containsPattern("(?m)^raftmq_log_direct_read_without_memory_total 0\\.0$")
                 .containsPattern("(?m)^raftmq_log_direct_read_failed_total 0\\.0$")

@@ -9,10 +9,26 @@ final class StoreMetrics {
     private StoreMetrics() {}
 
     static void register(Meters meters, NodeView node) {
+        replication(meters, node);
         directReads(meters, node);
         scrub(meters, node.store().scrubber());
         stateChecks(meters, node);
         machine(meters, node);
+    }
+
+    private static void replication(Meters meters, NodeView node) {
+        meters.count(
+                "log.fsyncs",
+                "Fsyncs of CommitLog segments",
+                () -> node.store().replication().logSyncs());
+        meters.count(
+                "raft.entries.received",
+                "Raft entries received from leaders, including repeated ones",
+                () -> node.store().replication().entriesReceived());
+        meters.count(
+                "raft.heartbeats.received",
+                "Raft heartbeats received from leaders, including commit notifications",
+                () -> node.store().replication().heartbeatsReceived());
     }
 
     private static void directReads(Meters meters, NodeView node) {

@@ -197,6 +197,11 @@ public final class CommitLog implements AutoCloseable {
         return parts.reader().directReads();
     }
 
+    /** The number of fsyncs of segments since the log was opened. */
+    public long syncs() {
+        return parts.counters().syncs();
+    }
+
     /** Sizes and counters, for metrics and for refusing sends before the disk is full. */
     public LogUsage usage() {
         long live = 0;

@@ -13,6 +13,7 @@ import io.raftmq.store.GroupOptions;
 import io.raftmq.store.GroupState;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
+import io.raftmq.store.ReplicationStats;
 import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.check.StateChecks;
@@ -21,6 +22,7 @@ import io.raftmq.store.commitlog.LogSpace;
 import io.raftmq.store.commitlog.api.LogUsage;
 import io.raftmq.store.state.StateOptions;
 import io.raftmq.store.state.StateStore;
+import io.raftmq.store.transport.AppendCounters;
 import io.raftmq.store.transport.RaftTransport;
 import io.raftmq.store.transport.liveness.NodeLiveness;
 import io.raftmq.store.transport.net.NodeAddress;
@@ -255,6 +257,13 @@ public final class GroupHost implements AutoCloseable {
     /** See {@link io.raftmq.store.raft.RaftStore#logWrites}. */
     public Durations logWrites() {
         return resources.commitLog().writes();
+    }
+
+    /** See {@link io.raftmq.store.raft.RaftStore#replication}. */
+    public ReplicationStats replication() {
+        AppendCounters received = resources.transport().received();
+        return new ReplicationStats(
+                received.entries(), received.heartbeats(), resources.commitLog().syncs());
     }
 
     /** See {@link io.raftmq.store.raft.RaftStore#directReads}. */

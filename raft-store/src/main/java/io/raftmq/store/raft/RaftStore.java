@@ -9,6 +9,7 @@ import io.raftmq.store.GroupListener;
 import io.raftmq.store.GroupOptions;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
+import io.raftmq.store.ReplicationStats;
 import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.check.StateChecks;
@@ -180,6 +181,11 @@ public final class RaftStore implements AutoCloseable {
     /** How long each write to the log took since the store was opened, with the sync if one was asked for. */
     public Durations logWrites() {
         return host.logWrites();
+    }
+
+    /** Counts of received entries and heartbeats, and of fsyncs. */
+    public ReplicationStats replication() {
+        return host.replication();
     }
 
     /** What has become of the log's reads past the page cache. */

@@ -55,6 +55,7 @@ public final class RaftTransport implements AutoCloseable {
     private final Lanes lanes;
     private final CopyPace copyPace;
     private final AppendEntriesHandler appendEntries;
+    private final AppendCounters received = new AppendCounters();
     private final NodeLiveness liveness;
     private final NodeNetwork network;
 
@@ -82,7 +83,7 @@ public final class RaftTransport implements AutoCloseable {
                 options.connections(),
                 eventLoops,
                 liveness,
-                new RequestDispatcher(lanes, appendEntries, elections, peerRequests),
+                new RequestDispatcher(lanes, appendEntries, elections, peerRequests, received),
                 lanes.common);
         this.clock =
                 new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("raft-" + self.port() + "-clock", true));
@@ -120,6 +121,11 @@ public final class RaftTransport implements AutoCloseable {
     /** What this node knows of its peers' health and clocks. */
     public NodeLiveness liveness() {
         return liveness;
+    }
+
+    /** What leaders have sent to this node. */
+    public AppendCounters received() {
+        return received;
     }
 
     /** Requests to and from other nodes that are not part of Raft. */

@@ -33,9 +33,16 @@ final class RequestDispatcher implements RequestSink {
     private final AppendEntriesHandler appendEntries;
     private final ElectionDirector elections;
     private final PeerRequests peers;
+    private final AppendCounters received;
     private final Map<MessageType, Route> routes = new EnumMap<>(MessageType.class);
 
-    RequestDispatcher(Lanes lanes, AppendEntriesHandler appendEntries, ElectionDirector elections, PeerRequests peers) {
+    RequestDispatcher(
+            Lanes lanes,
+            AppendEntriesHandler appendEntries,
+            ElectionDirector elections,
+            PeerRequests peers,
+            AppendCounters received) {
+        this.received = received;
         this.peers = peers;
         this.appendEntries = appendEntries;
         this.elections = elections;
@@ -59,6 +66,7 @@ final class RequestDispatcher implements RequestSink {
             Message request = FrameCodec.decode(frame);
             InboundCall call = new InboundCall(from, frame.header());
             if (request instanceof AppendEntriesRequest append) {
+                received.count(append);
                 run(appendEntries.laneOf(append), from, frame, call, () -> {
                     elections.onLeaderHeard(append.getGroupId(), append.getTerm());
                     appendEntries.handle(call, append);
