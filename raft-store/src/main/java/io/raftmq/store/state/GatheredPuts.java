@@ -1,123 +1,172 @@
 package io.raftmq.store.state;
 
 import io.raftmq.store.StateReader;
+import io.raftmq.store.StateWriter;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's state as RocksDB has it, and the last puts, which it has not been given yet. Most entries put the same few keys again, and
- * one new one; gathered, they cost one write, and each key once. Immutable, and cheap to add to rather than to search: the
- * puts are few, and seldom read.
+ * A group's state as RocksDB has it, and the latest puts and deletions, which it has not been given yet. Most entries change the same few
+ * keys again, and add one or two; gathered, they cost one write, and each key once. Immutable.
  */
 final class GatheredPuts implements StateReader {
-    /** Of the heap, for each group: the puts of some twenty entries. */
+    /** The heap that each group may use. */
     private static final int MOST_BYTES = 8 << 10;
-
     /** What a put takes of the heap beside its key and value, roughly. */
     private static final int BYTES_A_PUT = 64;
 
+    /** @param value null for a deletion */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and never handed out
-    private record Put(byte[] key, byte[] value, @Nullable Put older) {}
+    private record Put(byte[] key, byte @Nullable [] value) {
+        /** Returns whether the visitor wants more. */
+        boolean showTo(Visitor visitor) {
+            return value == null || visitor.visit(key.clone(), value.clone());
+        }
+    }
 
-    private final StateReader written;
-    private final @Nullable Put newest;
+    private final RangeReader written;
+    /** One for each key, in key order. */
+    private final Put[] puts;
+
     private final int bytes;
 
     /** None yet. */
-    GatheredPuts(StateReader written) {
-        this(written, null, 0);
+    GatheredPuts(RangeReader written) {
+        this(written, new Put[0], 0);
     }
 
-    private GatheredPuts(StateReader written, @Nullable Put newest, int bytes) {
+    private GatheredPuts(RangeReader written, Put[] puts, int bytes) {
         this.written = written;
-        this.newest = newest;
+        this.puts = puts;
         this.bytes = bytes;
     }
 
-    boolean hasRoomFor(byte[] key, byte[] value) {
-        return bytesWith(key, value) <= MOST_BYTES;
+    boolean hasRoomFor(byte[] key, byte @Nullable [] value) {
+        return bytes + sizeOf(key, value) <= MOST_BYTES;
     }
 
-    GatheredPuts with(byte[] key, byte[] value) {
-        return new GatheredPuts(written, new Put(key.clone(), value.clone(), newest), bytesWith(key, value));
+    /** @param value null deletes the key */
+    GatheredPuts with(byte[] key, byte @Nullable [] value) {
+        byte[] copy = value == null ? null : value.clone();
+        int at = search(key);
+        if (at >= 0) {
+            Put[] replaced = puts.clone();
+            replaced[at] = new Put(puts[at].key, copy);
+            return new GatheredPuts(written, replaced, bytes + sizeOf(key, value) - sizeOf(key, puts[at].value));
+        }
+        int place = ~at;
+        Put[] grown = new Put[puts.length + 1];
+        System.arraycopy(puts, 0, grown, 0, place);
+        grown[place] = new Put(key.clone(), copy);
+        System.arraycopy(puts, place, grown, place + 1, puts.length - place);
+        return new GatheredPuts(written, grown, bytes + sizeOf(key, value));
     }
 
-    private int bytesWith(byte[] key, byte[] value) {
-        return bytes + BYTES_A_PUT + key.length + value.length;
+    private static int sizeOf(byte[] key, byte @Nullable [] value) {
+        return BYTES_A_PUT + key.length + (value == null ? 0 : value.length);
     }
 
-    /** Each key that was put, in order, with its last value. */
-    void forEach(BiConsumer<byte[], byte[]> taker) {
-        lastValues(key -> true).forEach(taker);
+    /** In key order. The writer must not change the arrays. */
+    void writeTo(StateWriter out) {
+        for (Put put : puts) {
+            if (put.value == null) {
+                out.delete(put.key);
+            } else {
+                out.put(put.key, put.value);
+            }
+        }
     }
 
     @Override
     public byte @Nullable [] get(byte[] key) {
-        for (Put put = newest; put != null; put = put.older) {
-            if (Arrays.equals(put.key, key)) {
-                return put.value.clone();
-            }
+        int at = search(key);
+        if (at < 0) {
+            return written.get(key);
         }
-        return written.get(key);
+        byte[] value = puts[at].value;
+        return value == null ? null : value.clone();
     }
 
     @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {
-        NavigableMap<byte[], byte[]> ahead = lastValues(key -> !isBelow(key, from) && isBelow(key, to));
-        if (ahead.isEmpty()) {
-            written.scan(from, to, visitor);
-            return;
-        }
-        written.scan(from, to, (key, value) -> {
-            ahead.putIfAbsent(key, value);
-            return visitUpTo(key, ahead, visitor);
-        });
-        visitUpTo(to, ahead, visitor);
+        Merge merge = new Merge(ceiling(from), ceiling(to), visitor);
+        written.scan(from, to, merge);
+        merge.showBelow(to);
     }
 
-    /** Takes out what it visits, and everything once the visitor has had enough; answers whether to go on. */
-    private static boolean visitUpTo(byte[] last, NavigableMap<byte[], byte[]> ahead, Visitor visitor) {
-        for (int left = ahead.headMap(last, true).size(); left > 0; left--) {
-            Map.Entry<byte[], byte[]> next = ahead.pollFirstEntry();
-            if (!visitor.visit(next.getKey(), next.getValue())) {
-                ahead.clear();
-                return false;
+    /** Merges a range of the puts into a scan of RocksDB. */
+    private final class Merge implements Visitor {
+        private final int end;
+        private final Visitor visitor;
+        private int next;
+        private boolean wantsMore = true;
+
+        Merge(int first, int end, Visitor visitor) {
+            this.next = first;
+            this.end = end;
+            this.visitor = visitor;
+        }
+
+        @Override
+        public boolean visit(byte[] key, byte[] value) {
+            showBelow(key);
+            if (wantsMore) {
+                boolean replaced = next < end && Arrays.equals(puts[next].key, key);
+                wantsMore = replaced ? puts[next++].showTo(visitor) : visitor.visit(key, value);
+            }
+            return wantsMore;
+        }
+
+        void showBelow(byte[] key) {
+            while (wantsMore && next < end && Arrays.compareUnsigned(puts[next].key, key) < 0) {
+                wantsMore = puts[next++].showTo(visitor);
             }
         }
-        return true;
     }
 
     @Override
     public boolean floor(byte[] from, byte[] upTo, Visitor visitor) {
-        NavigableMap<byte[], byte[]> found = lastValues(key -> !isBelow(key, from) && !isBelow(upTo, key));
-        written.floor(from, upTo, (key, value) -> {
-            found.putIfAbsent(key, value);
-            return false;
-        });
-        Map.Entry<byte[], byte[]> greatest = found.lastEntry();
-        if (greatest != null) {
-            visitor.visit(greatest.getKey(), greatest.getValue());
+        Put own = greatestPut(from, upTo);
+        if (written.floor(own == null ? from : own.key, upTo, key -> search(key) < 0, visitor)) {
+            return true;
         }
-        return greatest != null;
+        if (own != null) {
+            own.showTo(visitor);
+        }
+        return own != null;
     }
 
-    /** Copies, which may be given away. */
-    private NavigableMap<byte[], byte[]> lastValues(Predicate<byte[]> wanted) {
-        NavigableMap<byte[], byte[]> values = new TreeMap<>(Arrays::compareUnsigned);
-        for (Put put = newest; put != null; put = put.older) {
-            if (wanted.test(put.key) && !values.containsKey(put.key)) {
-                values.put(put.key.clone(), put.value.clone());
+    private @Nullable Put greatestPut(byte[] from, byte[] upTo) {
+        int first = ceiling(from);
+        int found = search(upTo);
+        for (int at = found >= 0 ? found : ~found - 1; at >= first; at--) {
+            if (puts[at].value != null) {
+                return puts[at];
             }
         }
-        return values;
+        return null;
     }
 
-    private static boolean isBelow(byte[] key, byte[] other) {
-        return Arrays.compareUnsigned(key, other) < 0;
+    private int ceiling(byte[] key) {
+        int at = search(key);
+        return at >= 0 ? at : ~at;
+    }
+
+    /** The key's position, or the complement of its insertion point. */
+    private int search(byte[] key) {
+        int low = 0;
+        int high = puts.length;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            int order = Arrays.compareUnsigned(puts[middle].key, key);
+            if (order == 0) {
+                return middle;
+            } else if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return ~low;
     }
 }

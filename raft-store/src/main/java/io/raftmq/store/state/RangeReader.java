@@ -2,6 +2,7 @@ package io.raftmq.store.state;
 
 import io.raftmq.store.StateReader;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -67,18 +68,25 @@ final class RangeReader implements StateReader {
 
     @Override
     public boolean floor(byte[] from, byte[] key, Visitor visitor) {
+        return floor(from, key, any -> true, visitor);
+    }
+
+    /** Skips the keys that are not {@code wanted}. */
+    boolean floor(byte[] from, byte[] key, Predicate<byte[]> wanted, Visitor visitor) {
         byte[] base = prefix.get();
         return database.use("search the state", db -> {
             try (Slice least = new Slice(StateKeys.join(base, from));
                     ReadOptions options = options().setIterateLowerBound(least);
                     RocksIterator iterator = db.newIterator(options)) {
-                iterator.seekForPrev(StateKeys.join(base, key));
-                if (!iterator.isValid()) {
-                    iterator.status();
-                    return false;
+                for (iterator.seekForPrev(StateKeys.join(base, key)); iterator.isValid(); iterator.prev()) {
+                    byte[] found = tail(iterator.key(), base.length);
+                    if (wanted.test(found)) {
+                        visitor.visit(found, iterator.value());
+                        return true;
+                    }
                 }
-                visitor.visit(tail(iterator.key(), base.length), iterator.value());
-                return true;
+                iterator.status();
+                return false;
             }
         });
     }

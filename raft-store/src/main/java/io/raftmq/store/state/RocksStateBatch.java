@@ -3,7 +3,7 @@ package io.raftmq.store.state;
 import io.raftmq.store.StateBatch;
 import org.jspecify.annotations.Nullable;
 
-/** Changes that wait for their commit. A few puts only join those that the state has gathered; anything more makes a write of them all. */
+/** Changes that wait for their commit. A few puts and deletions only join those that the state has gathered; anything more makes a write of them all. */
 final class RocksStateBatch implements StateBatch {
     private final RocksGroupState state;
     private final Generation generation;
@@ -31,7 +31,12 @@ final class RocksStateBatch implements StateBatch {
 
     @Override
     public void delete(byte[] key) {
-        write().delete(key);
+        checkOpen();
+        if (write == null && gathered.hasRoomFor(key, null)) {
+            gathered = gathered.with(key, null);
+        } else {
+            write().delete(key);
+        }
     }
 
     @Override

@@ -11,7 +11,7 @@ final class StateWrite implements StateWriter, AutoCloseable {
 
     StateWrite(Generation generation, GatheredPuts first) {
         this.generation = generation;
-        first.forEach(this::put);
+        first.writeTo(this);
     }
 
     @Override

@@ -115,6 +115,31 @@ class GatheredPutsTest {
     }
 
     @Test
+    void rewrittenAndDeletedKeysCostNoWrite() {
+        try (StateBatch batch = state.newBatch()) {
+            batch.put(one(1), one(10));
+            batch.put(one(2), one(20));
+            batch.put(one(3), one(30));
+            batch.commit(1, 1);
+        }
+        for (int i = 0; i < 1_000; i++) {
+            try (StateBatch batch = state.newBatch()) {
+                batch.put(one(9), one(i % 100));
+                batch.delete(one(2));
+                batch.delete(one(3));
+                assertThat(batch.commitAtOnce(state.appliedIndex() + 1, 1)).isTrue();
+            }
+        }
+        List<Map.Entry<Integer, Integer>> floor = new ArrayList<>();
+        state.floor(one(0), one(8), (key, value) -> floor.add(entry(key, value)));
+
+        assertThat(floor).containsExactly(Map.entry(1, 10));
+        assertThat(all(state)).containsExactly(Map.entry(1, 10), Map.entry(9, 99));
+        state.erased(); // so that asking for the written index writes nothing
+        assertThat(state.writtenAppliedIndex()).isEqualTo(1);
+    }
+
+    @Test
     void aDroppedBatchLeavesNone() {
         gather(state, 1, 10);
         try (StateBatch batch = state.newBatch()) {
@@ -142,21 +167,23 @@ class GatheredPutsTest {
         assertThat(store.group(GROUP).appliedIndex()).isZero();
     }
 
-    /** Commits a few puts; one batch in {@code rare} deletes a key, one a range, and one may wait. */
+    /** Commits a few puts and deletions; one batch in {@code rare} deletes a range, and one may wait. */
     private void change(int rare) {
         try (StateBatch batch = state.newBatch()) {
             for (int puts = random.nextInt(4); puts > 0; puts--) {
                 int key = random.nextInt(random.nextBoolean() ? 3 : KEYS);
                 int value = random.nextInt(256);
-                batch.put(one(key), one(value));
-                model.put(key, value);
+                if (value % 4 == 0) {
+                    batch.delete(one(key));
+                    model.remove(key);
+                } else {
+                    batch.put(one(key), one(value));
+                    model.put(key, value);
+                }
             }
             int kind = random.nextInt(rare);
             int key = random.nextInt(KEYS);
-            if (kind == 0) {
-                batch.delete(one(key));
-                model.remove(key);
-            } else if (kind == 1 && state.appliedIndex() < 2_000) { // thousands of them make RocksDB's reads slow
+            if (kind == 1 && state.appliedIndex() < 2_000) { // thousands of them make RocksDB's reads slow
                 batch.deleteRange(one(key), one(KEYS));
                 model.tailMap(key).clear();
             }
