@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Stores the messages of all gateway clients of this node. A message leaves at once if no other batch has the
- * turn; otherwise it joins the next batch. The node is one idempotent producer, so a batch that is resent after a leader change is
+ * Stores the messages of all gateway clients of this node. A message leaves at once if its partition has no batch
+ * in flight; otherwise it joins the next batch. The node is one idempotent producer, so a batch that is resent after a leader change is
  * stored once. Queued sends are bounded by the request memory that their callers hold. Thread-safe.
  */
 public final class MessageSender {
@@ -29,9 +29,9 @@ public final class MessageSender {
 
     public MessageSender(GatewayServices node) {
         this.node = node;
-        SendTurns turns = new SendTurns();
+
         for (EventLoop loop : node.loops().all()) {
-            shards.add(new SendQueues(node, loop, turns));
+            shards.add(new SendQueues(node, loop));
         }
     }
 

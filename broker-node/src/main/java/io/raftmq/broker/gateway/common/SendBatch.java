@@ -26,7 +26,6 @@ import java.util.function.Predicate;
 /** Sends to one partition that can share a record batch: the same kind, transaction terms, user and quota. */
 final class SendBatch {
     private static final int MAX_BYTES = 512 << 10;
-    private static final int ENOUGH_BYTES = 16 << 10;
     private static final int MAX_MESSAGES = 2_048;
     /** Bodies this large are the ones that RocketMQ's producers compress. */
     private static final int COMPRESS_FROM = 4 << 10;
@@ -54,11 +53,6 @@ final class SendBatch {
             batch.messages += next.send().messages().size();
         } while (!queue.isEmpty() && batch.fits(queue.element(), byClient));
         return batch;
-    }
-
-    /** Whether waiting for more messages would save little. */
-    static boolean isWorthSendingNow(ArrayDeque<PendingSend> queue, int enoughSends) {
-        return queue.size() >= enoughSends || queue.element().bytes() >= ENOUGH_BYTES;
     }
 
     Send first() {

@@ -40,7 +40,7 @@ final class SendQueues {
     private final GatewayServices node;
     private final EventLoop loop;
     private final ResolutionQueues resolutions;
-    private final SendTurns turns;
+
     /** A partition is present while it has a batch in flight, or one is about to leave. */
     private final Map<GroupId, ArrayDeque<PendingSend>> waiting = new HashMap<>();
 
@@ -53,11 +53,10 @@ final class SendQueues {
     /** What a partition's next batch is stamped with. */
     private record Position(long producerId, int epoch, long sequence) {}
 
-    SendQueues(GatewayServices node, EventLoop loop, SendTurns turns) {
+    SendQueues(GatewayServices node, EventLoop loop) {
         this.resolutions = new ResolutionQueues(loop, this::endTransactions);
         this.node = node;
         this.loop = loop;
-        this.turns = turns;
     }
 
     /** From any thread. */
@@ -73,7 +72,6 @@ final class SendQueues {
                 loop.execute(() -> sendNext(partition));
             }
             queue.add(pending);
-            turns.arrived(loop, partition);
         });
         return pending.result();
     }
@@ -92,25 +90,21 @@ final class SendQueues {
         ArrayDeque<PendingSend> queue = Objects.requireNonNull(waiting.get(partition));
         if (queue.isEmpty()) {
             waiting.remove(partition);
-        } else if (SendBatch.isWorthSendingNow(queue, turns.enoughSends())) {
-            var unused = sendBatch(partition, queue);
         } else {
-            turns.take(loop, partition, queue::size, () -> sendBatch(partition, queue));
+            sendBatch(partition, queue);
         }
     }
 
-    private CompletableFuture<?> sendBatch(GroupId partition, ArrayDeque<PendingSend> queue) {
+    private void sendBatch(GroupId partition, ArrayDeque<PendingSend> queue) {
         SendBatch batch = SendBatch.take(queue, hasClientQuotas());
         long startNanos = System.nanoTime();
         LeaderSearch search = new LeaderSearch(
                 batch,
                 queue,
                 Availability.isNew(node.api().image(), batch.first().topic(), partition.partition()));
-        return store(partition, batch, search).whenComplete((response, thrown) -> {
-            long tookNanos = System.nanoTime() - startNanos;
-            turns.acknowledging(loop, partition, batch.sends(), tookNanos);
+        var unused = store(partition, batch, search).whenComplete((response, thrown) -> {
             if (thrown == null && batch.first().transaction() != null) {
-                resolutions.halvesStored(partition, batch.sends(), tookNanos);
+                resolutions.halvesStored(partition, batch.sends(), System.nanoTime() - startNanos);
             }
             loop.execute(() -> sendNext(partition));
             if (thrown == null && !response.header().getRetryResponse().isEmpty()) {
