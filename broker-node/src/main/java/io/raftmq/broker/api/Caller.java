@@ -1,5 +1,6 @@
 package io.raftmq.broker.api;
 
+import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.access.Session;
 import java.net.InetAddress;
 
@@ -34,6 +35,8 @@ public interface Caller {
 
     /** The client's authentication state. Owned by the caller's event loop. */
     Session session();
+
+    EventExecutor loop();
 
     /** Runs a short task on the caller's event loop after a delay, which may be 0. */
     void later(int ms, Runnable task);

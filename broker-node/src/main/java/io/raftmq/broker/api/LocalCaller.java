@@ -70,6 +70,11 @@ public final class LocalCaller implements Caller {
     }
 
     @Override
+    public EventExecutor loop() {
+        return loop;
+    }
+
+    @Override
     public void later(int ms, Runnable task) {
         if (ms == 0) {
             loop.execute(task);

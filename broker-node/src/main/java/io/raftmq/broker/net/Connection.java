@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.util.NetUtil;
+import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Session;
 import io.raftmq.broker.api.Caller;
@@ -80,6 +81,11 @@ public final class Connection implements Caller {
     @Override
     public Session session() {
         return session;
+    }
+
+    @Override
+    public EventExecutor loop() {
+        return channel.eventLoop();
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.raftmq.broker.api.Response;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
@@ -47,6 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerLink {
     static final int MAX_PENDING = 1_024;
+    private static final int FLUSH_AFTER = 256;
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(2);
     /** Longer than a pause of the garbage collector, after which all is answered. */
@@ -193,7 +195,11 @@ final class PeerLink {
                     protected void initChannel(SocketChannel fresh) {
                         tls.guardMade(fresh.pipeline(), target.getHostString(), target.getPort());
                         fresh.pipeline()
-                                .addLast(new FrameEncoder(), new FrameDecoder(Frame.DEFAULT_MAX_LENGTH), new Answers());
+                                .addLast(
+                                        new FlushConsolidationHandler(FLUSH_AFTER, true),
+                                        new FrameEncoder(),
+                                        new FrameDecoder(Frame.DEFAULT_MAX_LENGTH),
+                                        new Answers());
                     }
                 })
                 .connect(target)

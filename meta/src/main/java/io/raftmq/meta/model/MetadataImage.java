@@ -145,10 +145,14 @@ public record MetadataImage(
 
     /** The node that has or had a directory under that peer address. */
     public Optional<Node> nodeAt(PeerAddress peer) {
-        return nodes.values().stream()
-                .filter(node ->
-                        node.directories().stream().anyMatch(d -> d.peer().equals(peer)))
-                .findFirst();
+        for (Node node : nodes.values()) {
+            for (var directory : node.directories()) {
+                if (directory.peer().equals(peer)) {
+                    return Optional.of(node);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     public Optional<Topic> topic(String name) {

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.access.Session;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Caller;
@@ -130,6 +131,11 @@ final class ForwardedCall implements Call, Caller {
     @Override
     public Session session() {
         return session;
+    }
+
+    @Override
+    public EventExecutor loop() {
+        return outer.caller().loop();
     }
 
     @Override

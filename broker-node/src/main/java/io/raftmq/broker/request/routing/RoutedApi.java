@@ -1,6 +1,7 @@
 package io.raftmq.broker.request.routing;
 
 import com.google.protobuf.Message;
+import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.api.CallFailedException;
@@ -23,7 +24,9 @@ import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.Replica;
 import io.raftmq.store.GroupId;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -32,7 +35,11 @@ import org.jspecify.annotations.Nullable;
 /** {@link BrokerApi} over this node's request handlers and its links to other nodes. */
 public final class RoutedApi implements BrokerApi {
     private static final int RETRY_WHEN_FULL_MS = 100;
+    private static final int CHECK_MS = 100;
+    private static final int CHECK_LONG_POLL_MS = 500;
 
+    private final Map<EventExecutor, Sweep> requestSweeps = new ConcurrentHashMap<>();
+    private final Map<EventExecutor, Sweep> pollSweeps = new ConcurrentHashMap<>();
     private final int nodeId;
     private final RequestHandler dispatcher;
     private final Forwarder forwarder;
@@ -116,7 +123,11 @@ public final class RoutedApi implements BrokerApi {
             return Replica.UNKNOWN_NODE;
         }
         LeaderHeard heard = localView.apply(id);
-        return heard == null || heard.term() < known.term()
+        if (heard == null || heard.term() < known.term()) {
+            return known.leader();
+        }
+        Node reported = now.nodes().get(known.leader());
+        return reported != null && reported.peer().equals(heard.leader())
                 ? known.leader()
                 : now.nodeAt(heard.leader()).map(Node::id).orElse(known.leader());
     }
@@ -124,6 +135,12 @@ public final class RoutedApi implements BrokerApi {
     @Override
     public MetadataImage image() {
         return image.get();
+    }
+
+    Sweep sweep(Caller caller, Target target) {
+        return target.waitMs() > 0
+                ? pollSweeps.computeIfAbsent(caller.loop(), loop -> new Sweep(loop, CHECK_LONG_POLL_MS))
+                : requestSweeps.computeIfAbsent(caller.loop(), loop -> new Sweep(loop, CHECK_MS));
     }
 
     ProcessPauses pauses() {

@@ -17,15 +17,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The attempts of one request to reach the node that can serve it. Owned by the caller's event loop. */
 final class RoutedCall<T extends Message> {
     private static final int RETRY_MS = 20;
     private static final int MAX_RETRY_MS = 200;
-    private static final int CHECK_MS = 100;
-    private static final int CHECK_LONG_POLL_MS = 500;
+    /** A former leader gets this long to respond, which it does after a planned transfer. */
+    private static final long RESPONSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final RoutedApi api;
     private final Caller caller;
@@ -48,12 +47,15 @@ final class RoutedCall<T extends Message> {
     }
 
     CompletableFuture<Response<T>> start() {
-        attempt(nextNode(), false);
+        attempt(Replica.UNKNOWN_NODE, false);
         return result;
     }
 
-    /** @param unknown whether an earlier attempt may have taken effect */
-    private void attempt(int node, boolean unknown) {
+    /**
+     * @param hinted the leader that the last attempt was told of, if any
+     * @param unknown whether an earlier attempt may have taken effect
+     */
+    private void attempt(int hinted, boolean unknown) {
         if (request.api() == ApiKey.PRODUCE && (api.pauses().isResuming() || !caller.isOpen())) {
             postponeSend(ProcessPauses.refusal(), unknown);
             return;
@@ -65,79 +67,88 @@ final class RoutedCall<T extends Message> {
             caller.later(0, () -> result.completeExceptionally(new CallFailedException(failure)));
             return;
         }
-        CompletableFuture<Response<T>> attempt = api.send(node, caller, request, target, room);
         int leader = leader();
-        // The timer must not keep a response in memory, so it reaches this call only through the reference.
-        AtomicReference<@Nullable Runnable> check = new AtomicReference<>(() -> check(attempt, node, leader));
-        var unused = attempt.thenApply(room::arrived)
-                .whenComplete((response, thrown) -> caller.later(0, () -> {
-                    check.set(null);
-                    if (thrown == null) {
-
-                        result.complete(response);
-                    } else {
-                        failed(node, failureOf(thrown), unknown);
-                    }
-                }));
-        if (!attempt.isDone()) {
-            repeat(caller, target.waitMs() > 0 ? CHECK_LONG_POLL_MS : CHECK_MS, check);
-        }
+        int node = hinted != Replica.UNKNOWN_NODE ? hinted : nextNode(leader);
+        new Attempt(node, leader, unknown, api.send(node, caller, request, target, room)).watch();
     }
 
     /** Tries again if the client still waits. This does not use up the time for an election. */
     private void postponeSend(Failure why, boolean unknown) {
         if (caller.isOpen() && !request.retryFor().isZero() && deadline - System.nanoTime() > 0) {
-            caller.later(RETRY_MS, () -> attempt(nextNode(), unknown));
+            caller.later(RETRY_MS, () -> attempt(Replica.UNKNOWN_NODE, unknown));
         } else {
             fail(why, unknown);
         }
     }
 
-    private static void repeat(Caller caller, int periodMs, AtomicReference<@Nullable Runnable> task) {
-        caller.later(periodMs, () -> {
-            Runnable current = task.get();
-            if (current != null) {
-                current.run();
-                repeat(caller, periodMs, task);
-            }
-        });
-    }
+    private final class Attempt extends Sweep.Member {
+        private final int node;
+        private final int leaderAtStart;
+        private final boolean unknownBefore;
+        private final CompletableFuture<Response<T>> sent;
+        private final Sweep sweep = api.sweep(caller, target);
+        private final long startNanos = System.nanoTime();
 
-    /** A frozen node neither responds nor closes its connections, so an attempt ends when another node takes over. */
-    private void check(CompletableFuture<Response<T>> attempt, int node, int leaderAtStart) {
-        if (attempt.isDone()) {
-            return;
+        Attempt(int node, int leaderAtStart, boolean unknownBefore, CompletableFuture<Response<T>> sent) {
+            this.node = node;
+            this.leaderAtStart = leaderAtStart;
+            this.unknownBefore = unknownBefore;
+            this.sent = sent;
         }
-        int leader = leader();
-        if (System.nanoTime() - deadline > 0) {
-            giveUp(
-                    attempt,
-                    ErrorCode.TIMED_OUT,
-                    request.api() + " did not complete within "
-                            + request.timeout().toMillis() + " ms");
-        } else if (node != api.nodeId()
-                && leader != node
-                && leader != leaderAtStart
-                && leader != Replica.UNKNOWN_NODE) {
-            giveUp(
-                    attempt,
-                    ErrorCode.NOT_LEADER,
-                    "node " + node + " had not responded when node " + leader + " became leader");
-        } else if (node != api.nodeId() && isUnavailable()) {
-            giveUp(
-                    attempt,
-                    ErrorCode.NOT_LEADER,
-                    Failures.unavailable(target.group()).getMessage());
+
+        void watch() {
+            if (!sent.isDone()) {
+                sweep.add(this);
+            }
+            var unused = sent.thenApply(room::arrived)
+                    .whenComplete((response, thrown) -> caller.later(0, () -> {
+                        sweep.remove(this);
+                        if (thrown == null) {
+                            result.complete(response);
+                        } else {
+                            failed(node, failureOf(thrown), unknownBefore);
+                        }
+                    }));
+        }
+
+        @Override
+        void check() {
+            long now = System.nanoTime();
+            if (now - startNanos < RESPONSE_NANOS) {
+                return;
+            }
+            if (now - deadline > 0) {
+                giveUp(
+                        ErrorCode.TIMED_OUT,
+                        request.api() + " did not complete within "
+                                + request.timeout().toMillis() + " ms");
+            } else if (node != api.nodeId()) {
+                checkLeader();
+            }
+        }
+
+        /** A frozen node neither responds nor closes its connections, so an attempt ends when another node takes over. */
+        private void checkLeader() {
+            int leader = leader();
+            if (leader != node && leader != leaderAtStart && leader != Replica.UNKNOWN_NODE) {
+                giveUp(
+                        ErrorCode.NOT_LEADER,
+                        "node " + node + " had not responded when node " + leader + " became leader");
+            } else if (isUnavailable()) {
+                giveUp(
+                        ErrorCode.NOT_LEADER,
+                        Failures.unavailable(target.group()).getMessage());
+            }
+        }
+
+        private void giveUp(ErrorCode code, String why) {
+            sent.completeExceptionally(new CallFailedException(Failures.notLeader(code, why, null, true)));
         }
     }
 
     /** Waiting requests would fill the request memory and their connection's window. A long poll takes its place there anyway. */
     private boolean isUnavailable() {
         return target.isPartition() && target.waitMs() == 0 && api.isUnavailable(target.group());
-    }
-
-    private static void giveUp(CompletableFuture<?> attempt, ErrorCode code, String why) {
-        attempt.completeExceptionally(new CallFailedException(Failures.notLeader(code, why, null, true)));
     }
 
     private void failed(int node, Failure failure, boolean unknownBefore) {
@@ -163,7 +174,7 @@ final class RoutedCall<T extends Message> {
                 && (request.api().isRepeatable(request.header()) || !unknown)
                 && request.retryIf()
                         .test(failure.toBuilder().setOutcomeUnknown(unknown).build())) {
-            caller.later(delayMs, () -> attempt(hinted != Replica.UNKNOWN_NODE ? hinted : nextNode(), unknown));
+            caller.later(delayMs, () -> attempt(hinted, unknown));
             return;
         }
 
@@ -189,8 +200,7 @@ final class RoutedCall<T extends Message> {
     }
 
     /** The known leader; on every other retry one of the replicas, which learn of a new leader before the metadata does. */
-    private int nextNode() {
-        int leader = leader();
+    private int nextNode(int leader) {
         if (leader != Replica.UNKNOWN_NODE && failures % 2 == 0) {
             return leader;
         }

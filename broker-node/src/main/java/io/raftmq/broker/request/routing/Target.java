@@ -4,6 +4,8 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.raftmq.broker.api.Request;
+import io.raftmq.client.wire.proto.FetchRequest;
+import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.store.GroupId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +35,13 @@ record Target(long topicUid, int partition, int waitMs) {
 
     static Target of(Request<?> request) {
         Message header = request.header();
+        // The most frequent requests avoid reflection.
+        if (header instanceof ProduceRequest send) {
+            return new Target(send.getTopicUid(), send.getPartition(), 0);
+        }
+        if (header instanceof FetchRequest fetch) {
+            return new Target(fetch.getTopicUid(), fetch.getPartition(), Math.max(0, fetch.getMaxWaitMs()));
+        }
         Fields fields = FIELDS.computeIfAbsent(header.getDescriptorForType(), Fields::of);
         int waitMs = Math.max(0, number(header, fields.waitMs()).intValue());
         return request.api().isForPartitionLeader()
