@@ -34,6 +34,7 @@ size_node() {
       -XX:MaxRAM=* | -XX:?UseContainerSupport) sizes+=("$option") ;;
       # The JVM reads its environment first, so these are repeated after the defaults.
       -XX:MaxDirectMemorySize=* | -XX:MaxGCPauseMillis=* | -XX:NewRatio=*) last+=("$option") ;;
+      -XX:MetaspaceSize=* | -XX:MaxTenuringThreshold=*) last+=("$option") ;;
       -XX:MaxInlineLevel=* | -XX:FreqInlineSize=* | -XX:InlineSmallCode=*) last+=("$option") ;;
       -XX:+Use*GC) has_collector=yes ;;
     esac
