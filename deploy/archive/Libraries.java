@@ -32,7 +32,8 @@ public final class Libraries {
 
     private static final Pattern NATIVE = Pattern.compile("\\.(so|dylib|jnilib|dll|a)$");
     private static final Pattern SUPPORTED_CPU = Pattern.compile("x86[-_]64|amd64|linux64|aarch_?64|arm64");
-    private static final Pattern UNSUPPORTED_SYSTEM = Pattern.compile("musl|bsd|sunos|\\.dll$");
+    /** On Windows only the client commands run, and they need no native code but zstd's. */
+    private static final Pattern UNSUPPORTED_SYSTEM = Pattern.compile("musl|bsd|sunos|^(?!.*zstd).*\\.dll$");
     private static final Pattern LEGAL = Pattern.compile("(?i)(license|notice|copying)[^/.]*(\\.txt|\\.md)?$");
 
     private record Component(Pattern jars, String license, String file, String sources) {

@@ -21,7 +21,7 @@
     </delete>
 
     <copy todir="${stage}/bin">
-      <fileset dir="." includes="raftmq cluster class-cache quickstart lib/*" />
+      <fileset dir="." includes="raftmq raftmq.cmd cluster class-cache quickstart lib/*" />
     </copy>
     <copy todir="${stage}">
       <fileset dir="archive" includes="README.txt NOTICE conf/* licenses/*" />

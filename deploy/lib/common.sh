@@ -25,7 +25,7 @@ fail() {
   exit "${2:-1}"
 }
 
-# Sets JAVA to a Java of at least version 17, and JAVA_FEATURE to its version if that is known.
+# Sets JAVA to a Java of at least version 17, and JAVA_FEATURE and JAVA_LIBC to its version and C library if those are known.
 find_java() {
   if [ -n "${JAVA_HOME:-}" ]; then
     JAVA=$JAVA_HOME/bin/java
@@ -39,6 +39,7 @@ find_java() {
   release=$home/release
   [ -r "$release" ] || return 0
   JAVA_FEATURE=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$release")
+  JAVA_LIBC=$(sed -n 's/^LIBC="\(.*\)"/\1/p' "$release")
   [ "${JAVA_FEATURE:-17}" -ge 17 ] || fail "$JAVA is Java $JAVA_FEATURE; RaftMQ needs 17 or newer"
 }
 
@@ -88,6 +89,9 @@ jvm_command() {
   if grep -qs '\[always\]\|\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then JVM+=(-XX:+UseTransparentHugePages); fi
   local kind=${1:-tool}
   if [ "$kind" != tool ]; then
+    if [ "${JAVA_LIBC:-}" = musl ]; then
+      echo "${0##*/}: warning: nodes are not supported on Alpine (musl), and the release archive lacks its native libraries: use a system or image with glibc" >&2
+    fi
     . "$DEPLOY_DIR/lib/sizing.sh"
     add_node_options "$kind"
   else

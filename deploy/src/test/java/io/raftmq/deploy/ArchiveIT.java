@@ -51,14 +51,18 @@ class ArchiveIT {
     }
 
     @Test
-    void nativeCodeIsOnlyForLinuxAndMacOsOnTwoProcessors() throws IOException {
-        for (String library : List.of("rocksdbjni-", "zstd-jni-", "lz4-java-", "jna-")) {
+    void nativeCodeIsOnlyForSupportedPlatforms() throws IOException {
+        for (String library : List.of("rocksdbjni-", "lz4-java-", "jna-")) {
             assertThat(nativeCode(library)).as(library).hasSize(4);
         }
         assertThat(nativeCode("netty-transport-native-epoll-")).hasSize(2);
+        assertThat(nativeCode("zstd-jni-"))
+                .as("also for the client commands on Windows")
+                .hasSize(6);
+        assertThat(home.resolve("bin/raftmq.cmd")).isRegularFile();
         assertThat(nativeCode(""))
-                .noneMatch(
-                        Pattern.compile("musl|riscv|s390|ppc|bsd|quic|\\.dll").asPredicate());
+                .noneMatch(Pattern.compile("musl|riscv|s390|ppc|bsd|quic|^(?!.*zstd).*\\.dll")
+                        .asPredicate());
     }
 
     @Test
@@ -124,7 +128,9 @@ class ArchiveIT {
                 .contains("\nversion: " + VERSION + "\n", "\nappVersion: \"" + VERSION + "\"\n");
         Path alerts = chart.resolve("files/alerts.yml");
         assertThat(Files.isSymbolicLink(alerts)).isFalse();
-        assertThat(alerts).hasSameTextualContentAs(home.resolve("monitoring/alerts.yml"));
+        assertThat(alerts)
+                .as("copy deploy/monitoring/alerts.yml into the chart")
+                .hasSameTextualContentAs(home.resolve("monitoring/alerts.yml"));
     }
 
     @Test

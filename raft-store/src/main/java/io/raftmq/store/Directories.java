@@ -25,7 +25,14 @@ public final class Directories {
         createDurably(parent);
         Files.createDirectories(directory, attributes);
         if (Files.isReadable(parent)) { // a directory that may only be written cannot be opened
-            try (FileChannel channel = FileChannel.open(parent, StandardOpenOption.READ)) {
+            fsync(parent);
+        }
+    }
+
+    /** Makes changes to the directory's entries durable. Does nothing on Windows, where Java cannot open a directory. */
+    public static void fsync(Path directory) throws IOException {
+        if (!System.getProperty("os.name").startsWith("Windows")) {
+            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 channel.force(true);
             }
         }

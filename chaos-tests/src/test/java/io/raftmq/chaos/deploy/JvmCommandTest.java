@@ -103,4 +103,30 @@ class JvmCommandTest {
                 .startsWith("signal 16: ")
                 .contains("io.raftmq.broker.Main");
     }
+
+    @Test
+    void collectorFlagsInTheJvmsEnvironmentReplaceTheDefaults() throws Exception {
+        Map<String, String> environment = Map.of(
+                "JAVA_HOME", System.getProperty("java.home"),
+                "RAFTMQ_NO_BUILD", "yes",
+                "JAVA_TOOL_OPTIONS", "-XX:MetaspaceSize=32m -XX:MaxTenuringThreshold=7",
+                "RAFTMQ_JVM_OPTS", "-XX:+PrintFlagsFinal -version");
+        assertThat(Script.run(environment, "raftmq", "standalone").output())
+                .containsPattern(" MetaspaceSize += 33554432 ")
+                .containsPattern(" MaxTenuringThreshold += 7 ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"musl,standalone,true", "musl,bench,false", "gnu,standalone,false"})
+    void aNodeOnAlpineIsWarned(String libc, String verb, boolean warned, @TempDir Path home) throws Exception {
+        Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho started\n");
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.writeString(home.resolve("release"), "LIBC=\"" + libc + "\"\n");
+        Map<String, String> environment =
+                Map.of("JAVA_HOME", home.toString(), "RAFTMQ_NO_BUILD", "yes", "RAFTMQ_CLASS_CACHE", "off");
+        String output = Script.run(environment, "raftmq", verb).output();
+        assertThat(output).contains("started");
+        assertThat(output.contains("Alpine")).as(output).isEqualTo(warned);
+    }
 }

@@ -19,7 +19,7 @@ record CommandKeys(String command, Duration timeout) implements KeySource {
     @Override
     public AccessKeys read() throws IOException {
         Terminal terminal = Terminal.ofThisProcess();
-        Process process = new ProcessBuilder("/bin/sh", "-c", command)
+        Process process = OperatingSystem.shell(command)
                 .redirectError(
                         terminal.in() && terminal.err()
                                 ? ProcessBuilder.Redirect.INHERIT

@@ -84,7 +84,7 @@ public final class DirectoryStore implements ObjectStore {
             } finally {
                 Files.deleteIfExists(temporary);
             }
-            fsync(directory);
+            OperatingSystem.fsyncDirectory(directory);
         } catch (IOException e) {
             throw new IOException("cannot write " + file + ": " + e, e);
         }
@@ -135,7 +135,7 @@ public final class DirectoryStore implements ObjectStore {
         Path file = root.resolve(key);
         // A deleted manifest must not return after a power cut, when its chunks are gone.
         if (Files.deleteIfExists(file) && !key.startsWith(ChunkFormat.PREFIX)) {
-            fsync(Objects.requireNonNull(file.getParent()));
+            OperatingSystem.fsyncDirectory(Objects.requireNonNull(file.getParent()));
         }
     }
 
@@ -149,13 +149,7 @@ public final class DirectoryStore implements ObjectStore {
         if (parent != null && !Files.isDirectory(directory)) {
             createDurably(parent);
             Files.createDirectories(directory);
-            fsync(parent);
-        }
-    }
-
-    private static void fsync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
-            channel.force(true);
+            OperatingSystem.fsyncDirectory(parent);
         }
     }
 }

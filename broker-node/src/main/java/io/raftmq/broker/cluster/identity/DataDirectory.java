@@ -1,6 +1,7 @@
 package io.raftmq.broker.cluster.identity;
 
 import io.raftmq.store.Corruption;
+import io.raftmq.store.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -195,8 +196,6 @@ public final class DataDirectory implements AutoCloseable {
             channel.force(true);
         }
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel directory = FileChannel.open(file.resolveSibling("."), StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        Directories.fsync(file.resolveSibling("."));
     }
 }

@@ -56,9 +56,13 @@ final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    private static String owner(FileChannel channel) throws IOException {
+    private static String owner(FileChannel channel) {
         ByteBuffer bytes = ByteBuffer.allocate(MAX_PID_BYTES);
-        channel.read(bytes, 0);
+        try {
+            channel.read(bytes, 0);
+        } catch (IOException e) { // on Windows the lock also excludes readers
+            return "another process (" + e.getMessage() + ")";
+        }
         String pid = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
         return pid.matches("\\d+") ? "process " + pid : "another process";
     }

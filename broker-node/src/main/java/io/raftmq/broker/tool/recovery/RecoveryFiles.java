@@ -3,6 +3,7 @@ package io.raftmq.broker.tool.recovery;
 import io.raftmq.broker.cluster.NotTakenException;
 import io.raftmq.broker.cluster.identity.IdentityException;
 import io.raftmq.client.wire.proto.RecoveryPlan;
+import io.raftmq.store.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -111,7 +112,7 @@ public final class RecoveryFiles {
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         try {
             Files.write(temporary, bytes);
-            fsync(temporary, StandardOpenOption.WRITE);
+            fsync(temporary);
         } catch (IOException e) {
             throw new RecoveryException(temporary + " cannot be written: " + e);
         }
@@ -121,14 +122,14 @@ public final class RecoveryFiles {
     private void rename(Path from, Path to) {
         try {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-            fsync(directory, StandardOpenOption.READ);
+            Directories.fsync(directory);
         } catch (IOException e) {
             throw new RecoveryException(from + " cannot be renamed to " + to.getFileName() + ": " + e);
         }
     }
 
-    private static void fsync(Path path, StandardOpenOption mode) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, mode)) {
+    private static void fsync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
     }

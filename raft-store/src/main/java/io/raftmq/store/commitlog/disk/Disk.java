@@ -26,6 +26,11 @@ public interface Disk extends AutoCloseable {
     /** Makes creations, renames and deletions durable. */
     void syncDirectory() throws IOException;
 
+    /** Whether {@link #rename} can replace a file that is open. */
+    default boolean replacesOpenFiles() {
+        return true;
+    }
+
     /** Bytes that can still be written. */
     long usableBytes() throws IOException;
 

@@ -1,5 +1,6 @@
 package io.raftmq.store.commitlog.disk;
 
+import com.sun.jna.Platform;
 import io.raftmq.store.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -93,9 +94,12 @@ public final class RealDisk implements Disk {
 
     @Override
     public void syncDirectory() throws IOException {
-        try (FileChannel handle = FileChannel.open(directory, StandardOpenOption.READ)) {
-            handle.force(true);
-        }
+        Directories.fsync(directory);
+    }
+
+    @Override
+    public boolean replacesOpenFiles() {
+        return !Platform.isWindows();
     }
 
     @Override

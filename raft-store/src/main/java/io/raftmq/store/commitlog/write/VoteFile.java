@@ -266,6 +266,9 @@ public final class VoteFile implements AutoCloseable {
             fresh = written(head, body, freshCapacity);
         }
         try {
+            if (!disk.replacesOpenFiles()) {
+                close();
+            }
             disk.rename(FRESH, NAME);
             // The old file has no name any more: a vote written to it would be lost.
             close();
