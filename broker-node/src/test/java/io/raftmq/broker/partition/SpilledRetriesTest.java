@@ -283,9 +283,20 @@ class SpilledRetriesTest {
     }
 
     @Test
+    void repeatedChecksForDiscardedRowsReadNothing() {
+        p.leader.decideOverdue(p.now);
+        p.produce(1);
+        p.state.seeks = 0;
+        p.leader.decideOverdue(p.now);
+        assertThat(p.leader.isAnythingOutstanding()).isFalse();
+        assertThat(p.state.seeks).isZero();
+    }
+
+    @Test
     void aDeletedGroupLeavesNoSpilledRow() {
         failEverySecond(100);
         trimEverything();
+        p.leader.decideOverdue(p.now);
         assertThat(p.committed(p.leader.decideDeleteGroup(GROUP, p.now))).isTrue();
         assertThat(p.leader.isAnythingOutstanding()).isTrue();
         p.leader.decideOverdue(p.now);

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class TestState implements StateReader {
     private final TreeMap<byte[], byte[]> map = new TreeMap<>(Arrays::compareUnsigned);
 
+    /** Each costs an iterator in RocksDB. */
+    int seeks;
+
     /** Changes in order, applied by {@link #commit}. */
     public final class Batch implements StateWriter {
         private final List<Runnable> changes = new ArrayList<>();
@@ -88,6 +91,7 @@ public final class TestState implements StateReader {
 
     @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {
+        seeks++;
         for (Map.Entry<byte[], byte[]> entry : map.subMap(from, to).entrySet()) {
             if (!visitor.visit(entry.getKey(), entry.getValue())) {
                 return;
@@ -97,6 +101,7 @@ public final class TestState implements StateReader {
 
     @Override
     public boolean floor(byte[] from, byte[] key, Visitor visitor) {
+        seeks++;
         Map.Entry<byte[], byte[]> last = map.subMap(from, true, key, true).lastEntry();
         if (last == null) {
             return false;

@@ -44,6 +44,18 @@ class TrimTest {
     }
 
     @Test
+    void aCheckThatFindsNothingExpiredReadsOnlyTheOldestBatch() {
+        for (int i = 0; i < 32; i++) {
+            p.produce(1);
+        }
+        p.reload();
+        p.leader = p.machine.startLeading(++p.term);
+        p.state.seeks = 0;
+        p.leader.decideTrim(new Retention(1_000, 1 << 30, 0), p.now);
+        assertThat(p.state.seeks).isEqualTo(1);
+    }
+
+    @Test
     void everythingMayGo() {
         p.produce(2);
         p.now += 1_000;
