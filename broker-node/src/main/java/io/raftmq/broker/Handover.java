@@ -55,6 +55,11 @@ final class Handover {
                 config.shutdownTransfer());
     }
 
+    /** Also for the partitions that no other node can take over. */
+    static void storeOffsets(Partitions partitions) {
+        partitions.all().stream().map(PartitionRuntime::stopDeferring).toList().forEach(CompletableFuture::join);
+    }
+
     private static CompletableFuture<Void> transfer(
             @Nullable PartitionRuntime partition, RaftGroup group, PeerAddress to) {
         return partition == null ? group.transferLeadership(to) : partition.handOver(to);

@@ -483,6 +483,7 @@ final class NodeAssembly {
         closing.add(dispatcher, stopping -> stopping.serve(network.unready()));
         Handover handover = Handover.of(config, store, partitions);
         closing.addGraceful(handover, Handover::handOver);
+        closing.addGraceful(partitions, Handover::storeOffsets);
         closing.add(takeover);
         closing.add(new DrainedTopics(services, partitions, storage.timer()));
         hosting.view().stats().start(peers);

@@ -2,19 +2,24 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.StartFrom;
+import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
+import io.raftmq.client.wire.proto.FetchOffsetRequest;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
+import io.raftmq.store.GroupId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -22,6 +27,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -181,6 +189,72 @@ class ClassicGroupsTest {
             member.commitOneWay(2);
             assertThat(member.pull(1_000).number("nextBeginOffset")).isEqualTo(2);
         }
+    }
+
+    @Test
+    @Order(2)
+    void aOneWayCommitIsStoredByItselfForAReaderAndWhenItsMemberLeaves() throws Exception {
+        try (ClassicMember member = member(cluster.leaderOf(uid) % 3 + 1, "a", "deferring")) {
+            awaitMembers("deferring", "a");
+            member.commitOneWay(1);
+            assertThat(member.committed()).isEqualTo(1);
+
+            member.commitOneWay(2);
+            Nodes.await("the deadline", () -> atLeader(leader -> stored(leader, "deferring") == 2));
+
+            defer(member, "deferring", 3);
+            var query = FetchOffsetRequest.newBuilder().setGroup("deferring").setTopicUid(uid);
+            var services = cluster.node(1).services();
+            assertThat(services.callAsNode(services.loops().next(), Request.of(ApiKey.FETCH_OFFSET, query.build()))
+                            .get()
+                            .header()
+                            .getOffset())
+                    .isEqualTo(3);
+
+            member.commitOneWay(4);
+            member.leave();
+            assertThat(atLeader(leader -> stored(leader, "deferring") == 4)).isTrue();
+        }
+    }
+
+    @Test
+    @Order(9)
+    void aOneWayCommitSurvivesAHandover() throws Exception {
+        int leader = cluster.leaderOf(uid);
+        int next = cluster.isRunning(leader % 3 + 1) ? leader % 3 + 1 : (leader + 1) % 3 + 1;
+        try (ClassicMember member = member(next, "a", "moving")) {
+            awaitMembers("moving", "a");
+            member.commitOneWay(0);
+            assertThat(member.committed()).isZero();
+            defer(member, "moving", 1);
+
+            client.admin().transferLeader(new TopicPartition(TOPIC, 0), next);
+
+            assertThat(member.committed()).isEqualTo(1);
+        }
+    }
+
+    /** Returns once the leader has the commit, without making it store it. */
+    private static void defer(ClassicMember member, String group, long offset) throws Exception {
+        member.commitOneWay(offset);
+        Nodes.await(
+                "the commit arrives",
+                () -> atLeader(leader ->
+                        leader.leader().deferredOffsets().contains(group) || stored(leader, group) == offset));
+    }
+
+    private static long stored(LeaderContext leader, String group) {
+        return leader.machine().groups().committed(group).offset();
+    }
+
+    private static boolean atLeader(Predicate<LeaderContext> condition) throws Exception {
+        CompletableFuture<Boolean> holds = new CompletableFuture<>();
+        cluster.node(cluster.leaderOf(uid))
+                .view()
+                .partitions()
+                .get(new GroupId(uid, 0))
+                .whileLeading(leader -> holds.complete(condition.test(leader)));
+        return holds.completeOnTimeout(false, 10, TimeUnit.SECONDS).get();
     }
 
     @Test

@@ -30,6 +30,11 @@ public interface Filter {
         return toString();
     }
 
+    /** Whether matching takes so little time, whatever the message, that an event loop may do it. */
+    default boolean isCheap() {
+        return false;
+    }
+
     /** Whether the message passes. */
     boolean matches(Properties message);
 

@@ -73,6 +73,11 @@ final class TagFilter implements Filter {
     }
 
     @Override
+    public boolean isCheap() {
+        return true;
+    }
+
+    @Override
     public boolean covers(Filter other) {
         return other instanceof TagFilter filter && tags.containsAll(filter.tags);
     }

@@ -27,7 +27,6 @@ public final class ClassicDecider {
     /** Clients renew every 20 s, and stop consuming 30 s after the last renewal. */
     public static final long LOCK_MS = 60_000;
 
-    private static final long PULL_COMMIT_MS = 1_000;
     private static final int MAX_BROADCASTERS = 1_000;
     private static final int MAX_PULLED = 256;
 
@@ -37,6 +36,7 @@ public final class ClassicDecider {
     private final OffsetReads reads;
     private final TakeoverDecider takeover;
     private final LostPositions lost;
+    private final DeferredOffsets deferred;
 
     private final QueueLocks locks;
     private final FormerOwners formerOwners;
@@ -61,7 +61,9 @@ public final class ClassicDecider {
             PartitionState applied,
             GroupOpener opener,
             OffsetReads reads,
-            TakeoverDecider takeover) {
+            TakeoverDecider takeover,
+            DeferredOffsets deferred) {
+        this.deferred = deferred;
         this.reads = reads;
         this.pipeline = pipeline;
         this.applied = applied;
@@ -81,6 +83,9 @@ public final class ClassicDecider {
     public Decision<ClassicQueue> decide(ClassicQueueRequest request, long version, Now now) {
         String name = request.getGroup();
         Decision.Refused<ClassicQueue> refused = Checks.first(pipeline.refused(), Checks.group(name));
+        if (refused == null && !request.getUnawaited()) {
+            deferred.store(name, now.groupMs());
+        }
         if (refused == null && request.getAction() == ClassicAction.CLASSIC_RESUME) {
             return resume(request, version, now);
         }
@@ -352,7 +357,34 @@ public final class ClassicDecider {
             offset = Math.max(queue.offset(), start);
         }
         boolean ignored = next.resetPending() || (push && offset < queue.offset());
-        return store(name, ignored ? next : lost.expire(next.at(offset), now.groupMs()), version, now);
+        next = ignored ? next : lost.expire(next.at(offset), now.groupMs());
+        return request.getUnawaited() && !request.hasFilters() && defer(name, next, version, now)
+                ? new Decision.Done<>(next)
+                : store(name, next, version, now);
+    }
+
+    /** Defers a commit that changes nothing but the offset, and moves it forward. */
+    private boolean defer(String name, ClassicQueue next, long version, Now now) {
+        ConsumerGroup group = opener.find(name);
+        ClassicQueue queue = latest(group);
+        return group != null
+                && mayDefer(group, queue)
+                && version <= group.subscriptionVersion()
+                && next.offset() > queue.offset()
+                && next.equals(queue.at(next.offset()))
+                && deferred.defer(group, next.offset(), now);
+    }
+
+    /** Not a first offset, without which a new member could start at the end, and not that of an orderly, split or moving group. */
+    private static boolean mayDefer(ConsumerGroup group, ClassicQueue queue) {
+        return queue.offset() != CommittedOffset.NONE
+                && group.committedOrNothing().epoch() == ClassicQueue.EPOCH
+                && !group.isCatchingUp()
+                && !queue.resetPending()
+                && queue.holder().isEmpty()
+                && queue.marks().locks().isEmpty()
+                && !queue.marks().split()
+                && queue.marks().movedFrom() == 0;
     }
 
     /**
@@ -594,18 +626,23 @@ public final class ClassicDecider {
         return lost.isUnverified(client, queue, groupMs) ? OptionalLong.of(lost.firstDoubtful()) : OptionalLong.empty();
     }
 
-    /** Stores the offset that a pull carries, unless the group committed less than a second ago. */
+    /** Commits the offset that a pull carries. One that cannot be deferred is ignored for a second after the last commit. */
     public void commitWithPull(ReadFence fence, long version, Now now) {
         ClassicPull pull = fence.getClassic();
         if (pull.getCommitOffset() <= 0 || pull.getBroadcast() || pipeline.refused() != null) {
             return;
         }
         ConsumerGroup group = opener.find(fence.getGroup());
-        if (group == null || now.groupMs() - group.committedMs() >= PULL_COMMIT_MS) {
+        ClassicQueue queue = latest(group);
+        boolean deferrable = group != null && !pull.hasFilters() && mayDefer(group, queue);
+        if (deferrable
+                ? pull.getCommitOffset() > queue.offset()
+                : group == null || now.groupMs() - group.committedMs() >= DeferredOffsets.INTERVAL_MS) {
             ClassicQueueRequest.Builder commit = ClassicQueueRequest.newBuilder()
                     .setGroup(fence.getGroup())
                     .setClientId(pull.getClientId())
                     .setAction(ClassicAction.CLASSIC_ADVANCE)
+                    .setUnawaited(true)
                     .setOffset(pull.getCommitOffset());
             if (pull.hasFilters()) {
                 commit.setFilters(pull.getFilters());
@@ -640,6 +677,7 @@ public final class ClassicDecider {
         if (refused != null) {
             return refused;
         }
+        deferred.discard(name);
         return new Decision.Await<>(
                 reads.commit(
                         group,
@@ -656,7 +694,11 @@ public final class ClassicDecider {
     }
 
     private ClassicQueue find(String name) {
-        return of(opener.find(name));
+        return latest(opener.find(name));
+    }
+
+    private ClassicQueue latest(@Nullable ConsumerGroup group) {
+        return ClassicQueue.of(group == null ? CommittedOffset.NOTHING : deferred.latest(group));
     }
 
     private static ClassicQueue of(@Nullable ConsumerGroup group) {

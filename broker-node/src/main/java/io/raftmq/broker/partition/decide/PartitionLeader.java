@@ -83,6 +83,7 @@ public final class PartitionLeader {
     private final EvictionDecider evictions;
     private final DormantSweep dormant;
     private final OffsetReads reads;
+    private final DeferredOffsets deferred;
     private final ProduceDecider produce;
     private final ReceiveDecider receive;
     private final LeaseDecider lease;
@@ -130,6 +131,7 @@ public final class PartitionLeader {
         evictions = new EvictionDecider(pipeline, applied, queue, places);
         opener = new GroupOpener(pipeline, evictions, warnings);
         reads = new OffsetReads(pipeline, applied.head.endOffset());
+        deferred = new DeferredOffsets(pipeline, opener, reads);
         halves = new HalfDecider(pipeline, new CheckWindow(pipeline.limits().transactions()));
         transactions = applied.appliedTransactions();
         keyExpiry = new KeyExpiryDecider(pipeline);
@@ -144,20 +146,20 @@ public final class PartitionLeader {
         spills = new SpillDecider(pipeline, tails, () -> featureLevel.getAsInt() >= FeatureLevel.SPILLED_RETRIES);
         failures = new FailureDecider(pipeline, deadLetters, spills, settings, counts);
         takeover = new TakeoverDecider(
-                pipeline, opener, deadLetters, () -> featureLevel.getAsInt() >= FeatureLevel.TAKEOVER);
+                pipeline, opener, deferred, deadLetters, () -> featureLevel.getAsInt() >= FeatureLevel.TAKEOVER);
         adoption = new AdoptionDecider(pipeline, applied, opener, deadLetters, failures, places, stories);
         ExpiryDecider expiry = new ExpiryDecider(pipeline, deadLetters, failures);
         receive = new ReceiveDecider(
                 pipeline, applied, queue, opener, places, failures, expiry, spills, takeover, warnings);
         lease = new LeaseDecider(pipeline, applied, queue, opener, places, failures);
         members = new MemberDecider(pipeline, applied, opener, reads);
-        classic = new ClassicDecider(pipeline, applied, opener, reads, takeover);
+        classic = new ClassicDecider(pipeline, applied, opener, reads, takeover, deferred);
         stuck = new StuckMessageDecider(pipeline, applied, opener, deadLetters, takeover, reads);
         idleGroups = new IdleGroupDecider(pipeline, applied);
         dormant = new DormantSweep(pipeline, idleGroups, members, this::overdue);
         copy = new CopyDecider(pipeline, checkpoints, opener, spills, warnings);
         offset = new OffsetDecider(pipeline, applied, queue, opener, members, takeover, deadLetters, reads);
-        trim = new TrimDecider(pipeline, applied, queue, opener, new TrimKeeper(pipeline, places, counts));
+        trim = new TrimDecider(pipeline, applied, queue, opener, deferred, new TrimKeeper(pipeline, places, counts));
         exactTrim = new ExactTrimDecider(pipeline, queue, trim);
         Retiming retiming = new Retiming(pipeline);
         timers = new TimerDecider(pipeline, retiming);
@@ -169,6 +171,10 @@ public final class PartitionLeader {
                 pipeline, keyExpiry, room, () -> featureLevel.getAsInt() >= FeatureLevel.PACKED_CLAIMS);
         ownerDeadLetters = new OwnerDeadLetterDecider(pipeline, applied, opener, deadLetters, takeover);
         redeliver = new RedeliverDecider(pipeline, applied, opener, deadLetters, failures, stories, places);
+    }
+
+    public DeferredOffsets deferredOffsets() {
+        return deferred;
     }
 
     /** The term to propose with. */

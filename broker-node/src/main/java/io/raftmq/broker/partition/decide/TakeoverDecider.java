@@ -35,18 +35,26 @@ final class TakeoverDecider {
 
     private final Pipeline pipeline;
     private final GroupOpener opener;
+    private final DeferredOffsets deferred;
     private final DeadLetterDecider deadLetters;
     private final BooleanSupplier allowed;
 
-    TakeoverDecider(Pipeline pipeline, GroupOpener opener, DeadLetterDecider deadLetters, BooleanSupplier allowed) {
+    TakeoverDecider(
+            Pipeline pipeline,
+            GroupOpener opener,
+            DeferredOffsets deferred,
+            DeadLetterDecider deadLetters,
+            BooleanSupplier allowed) {
         this.pipeline = pipeline;
         this.opener = opener;
+        this.deferred = deferred;
         this.deadLetters = deadLetters;
         this.allowed = allowed;
     }
 
     /** Prepares the group for a request of a consumer that takes leases. */
     void toLeases(ConsumerGroup group, long time) {
+        deferred.store(group.name(), time);
         CommittedOffset committed = group.committed();
         if (committed != null
                 && (committed.epoch() > 0 || (group.cursor() == ConsumerGroup.NOT_STARTED && committed.offset() >= 0))

@@ -28,9 +28,17 @@ final class TrimDecider {
     private final QueueIndex queue;
     private final TrimKeeper keeper;
     private final GroupOpener opener;
+    private final DeferredOffsets deferred;
 
-    TrimDecider(Pipeline pipeline, PartitionState applied, QueueIndex queue, GroupOpener opener, TrimKeeper keeper) {
+    TrimDecider(
+            Pipeline pipeline,
+            PartitionState applied,
+            QueueIndex queue,
+            GroupOpener opener,
+            DeferredOffsets deferred,
+            TrimKeeper keeper) {
         this.opener = opener;
+        this.deferred = deferred;
         this.keeper = keeper;
         this.pipeline = pipeline;
         this.applied = applied;
@@ -48,6 +56,7 @@ final class TrimDecider {
         if (target <= start) {
             return pipeline.afterAll(new Trimmed(start, Map.of(), false));
         }
+        deferred.storeAll(time); // or consumed messages would count as lost
         Disposition why =
                 retention.pressedBelow() > 0 ? Disposition.DELETED_FOR_SPACE : Disposition.DELETED_BY_RETENTION;
         TrimKeeper.Prepared prepared = keeper.keep(queue, start, target, why, time);

@@ -46,7 +46,12 @@ final class LeaderDuties {
 
         this.nodeId = nodeId;
         this.partitions = partitions;
-        this.mover = new MembershipMover(nodeId, peers, reports::report);
+        this.mover = new MembershipMover(nodeId, peers, reports::report, id -> {
+            PartitionRuntime leaving = partitions.get(id);
+            if (leaving != null) {
+                var unused = leaving.stopDeferring();
+            }
+        });
         this.peers = peers;
 
         this.monotonicNanos = monotonicNanos;

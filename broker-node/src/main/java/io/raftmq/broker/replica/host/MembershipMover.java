@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,13 +44,19 @@ final class MembershipMover {
     private final int nodeId;
     private final PeerSpace peers;
     private final BiConsumer<GroupId, PartitionReport> reports;
+    private final Consumer<GroupId> leaving;
     private final Set<GroupId> underWay = ConcurrentHashMap.newKeySet();
 
     /** Groups whose reports the metadata refuses; logged once. */
     private final Set<GroupId> refused = ConcurrentHashMap.newKeySet();
 
-    /** @param reports told what the metadata should know of a group that this node leads */
-    MembershipMover(int nodeId, PeerSpace peers, BiConsumer<GroupId, PartitionReport> reports) {
+    /**
+     * @param reports told what the metadata should know of a group that this node leads
+     * @param leaving told of a group just before this node, its leader, begins to leave its voters
+     */
+    MembershipMover(
+            int nodeId, PeerSpace peers, BiConsumer<GroupId, PartitionReport> reports, Consumer<GroupId> leaving) {
+        this.leaving = leaving;
         this.peers = peers;
         this.nodeId = nodeId;
         this.reports = reports;
@@ -105,6 +112,10 @@ final class MembershipMover {
             return;
         }
         LOG.info("node {}: group {}: membership step {}", nodeId, group.id(), step);
+        if (step instanceof MembershipStep.ChangeVoters change
+                && !change.voters().contains(group.self())) {
+            leaving.accept(group.id());
+        }
         underWay.add(group.id());
         carryOut(group, step).whenComplete((done, failure) -> {
             underWay.remove(group.id());

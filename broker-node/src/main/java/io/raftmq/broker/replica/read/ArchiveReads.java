@@ -17,6 +17,7 @@ import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.store.RaftGroup;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -191,6 +192,11 @@ public final class ArchiveReads {
 
     /** Applies a filter to the batches up to the first that is not readable, after waiting for the first of all. */
     public void sift(List<QueueEntry> batches, Filter filter, long nowMs, Consumer<Sifted> then) {
+        Sifted atOnce = siftInMemory(batches, filter);
+        if (atOnce != null) {
+            then.accept(atOnce);
+            return;
+        }
         int count = readable(batches);
         if (count == 0 && !batches.isEmpty()) {
             // It also waits during an outage, because parked polls sift again as soon as they have the result.
@@ -205,6 +211,13 @@ public final class ArchiveReads {
         batches.subList(0, count)
                 .forEach(batch -> located.add(machine.messages().located(batch)));
         reader.sift(located, group, pin(located, QueueEntry::raftIndex), nowMs, filter, then);
+    }
+
+    /** The result of {@link #sift} at once, or null if that needs a reader. */
+    public @Nullable Sifted siftInMemory(List<QueueEntry> batches, Filter filter) {
+        List<BitSet> passing = new BatchSieve(group, ArchivedBatches.NONE, filter, reader.filters())
+                .passingInMemory(batches, machine.messages()::located);
+        return passing == null ? null : new Sifted(passing, null);
     }
 
     /** Copies bodies and checks their CRC. Continues on any thread; perhaps not at all once the term has ended. */

@@ -6,17 +6,24 @@ import io.raftmq.broker.filter.Properties;
 import io.raftmq.broker.filter.StoredProperties;
 import io.raftmq.broker.metrics.FilterCounters;
 import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.MessageHeads;
 import io.raftmq.store.EntryLostException;
 import io.raftmq.store.RaftGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Applies a filter to batches, their bodies passed over: in memory, or read once from the segment. */
 final class BatchSieve {
+    private static final int ON_LOOP_BYTES = 32 << 10;
+    private static final int ON_LOOP_MESSAGES = 64;
+
     private final RaftGroup group;
     private final ArchivedBatches archived;
     private final Filter filter;
@@ -27,6 +34,44 @@ final class BatchSieve {
         this.group = group;
         this.filter = filter;
         this.counters = counters;
+    }
+
+    /** Null unless that costs less than waking a reader: a cheap filter, and a few uncompressed messages in memory. Never blocks. */
+    @Nullable
+    List<BitSet> passingInMemory(List<QueueEntry> entries, UnaryOperator<QueueEntry> locate) {
+        if (!filter.isCheap()) {
+            return null;
+        }
+        List<ByteBuffer> batches = new ArrayList<>();
+        long bytes = 0;
+        long messages = 0;
+        for (QueueEntry queued : entries) {
+            QueueEntry entry = locate.apply(queued);
+            bytes += entry.length();
+            messages += entry.firstSlot() + entry.count();
+            ByteBuffer batch = bytes > ON_LOOP_BYTES || messages > ON_LOOP_MESSAGES || LostBatches.isKnown(entry, group)
+                    ? null
+                    : EntryParts.recent(entry, group);
+            if (batch == null || !isUncompressed(batch)) {
+                return null;
+            }
+            batches.add(batch);
+        }
+        long startNanos = System.nanoTime();
+        List<BitSet> results = new ArrayList<>(batches.size());
+        for (int i = 0; i < batches.size(); i++) {
+            results.add(passing(entries.get(i), batches.get(i)));
+        }
+        counters.nanos.add(System.nanoTime() - startNanos);
+        return results;
+    }
+
+    private static boolean isUncompressed(ByteBuffer batch) {
+        try {
+            return BatchHeader.read(batch, 0).codec() == BatchHeader.CODEC_NONE;
+        } catch (MalformedException countedByReader) {
+            return false;
+        }
     }
 
     /** Adds the result for each batch in order, up to the first that throws. */

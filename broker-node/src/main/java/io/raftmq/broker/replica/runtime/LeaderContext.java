@@ -12,9 +12,11 @@ import io.raftmq.broker.metrics.TransactionCounters;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.DeferredOffsets;
 import io.raftmq.broker.partition.decide.FiredTimers;
 import io.raftmq.broker.partition.decide.Outcome;
 import io.raftmq.broker.partition.decide.PartitionLeader;
+import io.raftmq.broker.partition.decide.ProposedEntry;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
@@ -57,6 +59,10 @@ public final class LeaderContext {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderContext.class);
     private static final int RETRY_AT_ONCE_MS = 10;
     private static final int RETRY_DELETED_MS = 50;
+
+    /** Deferred offsets are due in the second after this, by partition: a client commits all its queues at once. */
+    private static final int DEFER_OFFSETS_MS = 3_750;
+
     /** By then all members and groups that are in use have committed again, though the cluster may have been off for weeks. */
     private static final long HEARD_OF_ALL_NANOS = TimeUnit.HOURS.toNanos(2);
 
@@ -169,6 +175,29 @@ public final class LeaderContext {
 
     RaftGroup group() {
         return group;
+    }
+
+    /** Returns the nanoseconds until it should be called again; Long.MAX_VALUE if no offset is deferred. */
+    long storeDueOffsets() {
+        DeferredOffsets deferred = leader().deferredOffsets();
+        if (deferred.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        int spreadMs = Math.floorMod(group.id().hashCode() * 0x9E3779B1, 1_000);
+        long leftMs = deferred.storeDue(DEFER_OFFSETS_MS + spreadMs, classicNow());
+        return TimeUnit.MILLISECONDS.toNanos(Math.max(RETRY_AT_ONCE_MS, leftMs));
+    }
+
+    void storeOffsets() {
+        leader().deferredOffsets().storeAll(nowMs());
+    }
+
+    /** For a leader that is about to be replaced. Returns the entry to wait for, if any. */
+    @Nullable
+    ProposedEntry stopDeferring() {
+        leader().deferredOffsets().suspend(classicNow());
+        storeOffsets();
+        return leader().deferredOffsets().unapplied();
     }
 
     /** Fires what is due, as much at once as may be. */
@@ -342,6 +371,7 @@ public final class LeaderContext {
 
     /** Leases nothing for a moment; {@code then} runs once all that was decided before is committed, or will not be. */
     void prepareHandover(int restMs, Runnable then) {
+        stopDeferring();
         leader().time().recordNow(nowMs());
         leader().prepareHandover(restMs, nowMs(), then);
     }
@@ -501,7 +531,7 @@ public final class LeaderContext {
 
     /**
      * Applies a filter to a stretch of the queue, each batch where it lies now. {@code then} runs on a reader's thread, or
-     * on the loop if it fails before. The result ends before an archived batch that is not cached.
+     * at once if it needs none. The result ends before an archived batch that is not cached.
      */
     public void sift(List<QueueEntry> entries, Filter filter, Consumer<Sifted> then) {
         reads.sift(entries, filter, nowMs(), then);

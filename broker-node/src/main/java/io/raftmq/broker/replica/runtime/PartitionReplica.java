@@ -331,6 +331,7 @@ final class PartitionReplica {
             return;
         }
         leading.fireTimers();
+        alarm.in(leading.storeDueOffsets());
         leading.pump().pump();
         long now = services.monotonicNanos().getAsLong();
         alarm.in(Math.min(polls.nanosToNext(now, leading::nanosUntil), leading.nanosToNextTimer()));

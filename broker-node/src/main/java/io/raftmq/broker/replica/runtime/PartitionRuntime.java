@@ -4,6 +4,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.metrics.BrokerCounters;
+import io.raftmq.broker.partition.decide.ProposedEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.StateSizes;
 import io.raftmq.broker.partition.model.group.LaneCounts;
@@ -24,7 +25,9 @@ import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -47,6 +50,20 @@ public final class PartitionRuntime implements GroupListener {
     private static final int RETRY_WHEN_FULL_MS = 50;
     /** A handover that comes to nothing holds up consumers for no longer. */
     private static final int REST_BEFORE_HANDOVER_MS = 500;
+
+    /** Reads and stops go on without the deferred offsets if the partition cannot commit, as on full disks. */
+    private static final int AWAIT_OFFSETS_MS = 500;
+
+    /** Frequent requests that use no deferred offset, or store the one they use. Any other request first stores them all. */
+    private static final Set<ApiKey<?, ?>> KEEP_OFFSETS_DEFERRED = Set.of(
+            ApiKey.PRODUCE,
+            ApiKey.FETCH,
+            ApiKey.CLASSIC_QUEUE,
+            ApiKey.RECEIVE,
+            ApiKey.ACK,
+            ApiKey.END_TRANSACTION,
+            ApiKey.CHECK_TRANSACTIONS,
+            ApiKey.LIST_OFFSETS);
 
     private final GroupId id;
     private final BrokerCounters counters;
@@ -188,6 +205,9 @@ public final class PartitionRuntime implements GroupListener {
     private void run(Call call, PartitionOperation operation, LeaderContext context) {
         try {
             call.convertAnswer(context.toClockTimes());
+            if (!KEEP_OFFSETS_DEFERRED.contains(call.api())) {
+                context.storeOffsets();
+            }
             operation.run(context);
         } catch (RuntimeException e) {
             LOG.error("group {}: {} failed", id, call, e);
@@ -204,12 +224,42 @@ public final class PartitionRuntime implements GroupListener {
     public void submitAfterReadBarrier(Call call, Predicate<LeaderContext> needed, PartitionOperation operation) {
         submit(call, context -> {
             Runnable read = () -> run(call, operation, context);
-            if (needed.test(context)) {
-                context.afterReadBarrier(call, read, task -> mailbox.submit(() -> runIfStill(context, call, task)));
+            Executor loop = task -> mailbox.submit(() -> runIfStill(context, call, task));
+            Runnable next = needed.test(context) ? () -> context.afterReadBarrier(call, read, loop) : read;
+            ProposedEntry offsets = context.leader().deferredOffsets().unapplied();
+            if (offsets == null || KEEP_OFFSETS_DEFERRED.contains(call.api())) {
+                next.run();
             } else {
-                read.run();
+                var unused = settled(offsets)
+                        .completeOnTimeout(null, AWAIT_OFFSETS_MS, TimeUnit.MILLISECONDS)
+                        .thenRun(() -> loop.execute(next));
             }
         });
+    }
+
+    private static CompletableFuture<Void> settled(@Nullable ProposedEntry entry) {
+        CompletableFuture<Void> settled = new CompletableFuture<>();
+        if (entry == null) {
+            settled.complete(null);
+        } else {
+            entry.whenSettled(outcome -> settled.complete(null));
+        }
+        return settled;
+    }
+
+    /** Stores the deferred offsets of a leader that is about to stop, or to leave the voters. Completes soon, and on any thread. */
+    public CompletableFuture<Void> stopDeferring() {
+        if (!status.leads()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            LeaderContext context = replica.leading();
+                            return settled(context == null ? null : context.stopDeferring());
+                        },
+                        mailbox::submit)
+                .thenCompose(stored -> stored)
+                .completeOnTimeout(null, AWAIT_OFFSETS_MS, TimeUnit.MILLISECONDS);
     }
 
     private void runIfStill(LeaderContext context, Call call, Runnable task) {

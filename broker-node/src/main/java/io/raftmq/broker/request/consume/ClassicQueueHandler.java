@@ -69,6 +69,7 @@ final class ClassicQueueHandler implements ApiHandler<ClassicQueueRequest> {
                     .setResetPending(queue.resetPending())
                     .setLockHolder(queue.holder())
                     .setNeedsClientId(ClassicDecider.needsClientId(request, queue, leader.nowMs()))
+                    .setDeferred(leader.leader().deferredOffsets().contains(request.getGroup()))
                     .setDoubted(classic.isDoubted(request, queue))
                     .build();
         });

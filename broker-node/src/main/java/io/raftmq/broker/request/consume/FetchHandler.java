@@ -64,9 +64,7 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
         if (partition == null || !flow.admitsReceive(call, request.getTopicUid(), Fences.group(request))) {
             return;
         }
-        if (request.getFence().hasClassic()) {
-            commitWithPull(request.getFence(), request.getOffset(), partition);
-        }
+
         if (letters) {
             long deadline = Waits.deadlineNanos(monotonicNanos.getAsLong(), request.getMaxWaitMs());
             partition.submit(call, leader -> leader.attemptOrPark(new DeadLetterFetch(call, request, deadline, flow)));
@@ -96,6 +94,7 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
     private void start(Poll fetch, FetchRequest request, PartitionRuntime partition, LeaderContext leader) {
         ReadFence fence = request.getFence();
         var classic = leader.leader().classic();
+        commitWithPull(fence, request.getOffset(), leader);
         if (fence.hasClassic()
                 && classic.verifiesClients(leader.nowMs())
                 && leader.isRidOfDeleted(fence.getGroup(), partitions.image())) {
@@ -126,18 +125,17 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
                 : request.toBuilder().clearMetricsGroup().build();
     }
 
-    private void commitWithPull(ReadFence fence, long offset, PartitionRuntime partition) {
+    private void commitWithPull(ReadFence fence, long offset, LeaderContext leader) {
         if (fence.getClassic().getCommitOffset() > 0
                 || fence.getClassic().getFromStart()
                 || fence.getClassic().getOwnOffset()
                 || fence.getClassic().hasFilters()) {
             long version = partitions.subscriptionVersion(fence.getGroup());
-            partition.whileLeading(leader -> {
-                if (leader.isRidOfDeleted(fence.getGroup(), partitions.image())) {
-                    leader.leader().classic().startWithPull(fence, offset, version, leader.classicNow());
-                    leader.leader().classic().commitWithPull(fence, version, leader.classicNow());
-                }
-            });
+            if (leader.isRidOfDeleted(fence.getGroup(), partitions.image())) {
+                var now = leader.classicNow();
+                leader.leader().classic().startWithPull(fence, offset, version, now);
+                leader.leader().classic().commitWithPull(fence, version, now);
+            }
         }
     }
 

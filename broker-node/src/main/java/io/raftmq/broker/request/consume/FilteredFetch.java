@@ -28,7 +28,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fetch with a filter, until it is answered: goes through the queue stretch by stretch, each sifted off the loop, until
+ * One fetch with a filter, until it is answered: goes through the queue stretch by stretch, each sifted off the loop unless it is small, until
  * something passes, the end is reached or its time is over. The answer says how far it came. Owned by the partition's loop.
  */
 final class FilteredFetch implements Poll {
@@ -164,7 +164,12 @@ final class FilteredFetch implements Poll {
                 }
             }
             long end = stretch.get(stretch.size() - 1).endOffset();
-            if (!readable.isEmpty()) {
+            if (readable.isEmpty()) {
+                position = end;
+                continue;
+            }
+            Sifted atOnce = leader.archiveReads().siftInMemory(readable, filter);
+            if (atOnce == null) {
                 sifting = true;
                 loading = !leader.archiveReads().isLoaded(readable.get(0));
                 leader.sift(
@@ -173,7 +178,10 @@ final class FilteredFetch implements Poll {
                         sifted -> partition.whileLeading(now -> sifted(leader, now, readable, end, sifted)));
                 return;
             }
-            position = end;
+            take(readable, end, atOnce);
+            if (!found.isEmpty()) {
+                return;
+            }
         }
         if (position < leader.machine().endOffset()) {
             partition.whileLeading(now -> {
@@ -189,6 +197,11 @@ final class FilteredFetch implements Poll {
         if (now != leader) {
             return; // the poll was failed when that leadership ended
         }
+        take(entries, end, sifted);
+        now.retryPolls();
+    }
+
+    private void take(List<QueueEntry> entries, long end, Sifted sifted) {
         failure = sifted.failure();
         found = new ArrayList<>();
         passing = new ArrayList<>();
@@ -207,7 +220,6 @@ final class FilteredFetch implements Poll {
         position = done == entries.size()
                 ? end
                 : Math.max(position, entries.get(done).baseOffset());
-        now.retryPolls();
     }
 
     private void answer(LeaderContext leader) {

@@ -331,7 +331,19 @@ class ClassicDeciderTest {
     }
 
     @Test
-    void pullsCommitOnceASecond() {
+    void theOffsetOfEveryPullCounts() {
+        pull("a", 5, 3);
+        long index = p.index;
+        pull("a", 6, 4);
+        pull("a", 7, 5);
+        assertThat(p.index).isEqualTo(index);
+        assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(5);
+    }
+
+    @Test
+    void orderlyPullsCommitOnceASecond() {
+        lock("a");
+        p.now += 1_000;
         pull("a", 5, 3);
         pull("a", 6, 4);
         assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(3);

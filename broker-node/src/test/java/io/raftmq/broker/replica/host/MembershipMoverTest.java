@@ -23,7 +23,8 @@ class MembershipMoverTest {
 
     private final FakeGroup group = new FakeGroup();
     private final List<PartitionReport> reports = new ArrayList<>();
-    private final MembershipMover mover = new MembershipMover(1, PeerSpace.AMPLE, (id, report) -> reports.add(report));
+    private final MembershipMover mover =
+            new MembershipMover(1, PeerSpace.AMPLE, (id, report) -> reports.add(report), id -> {});
 
     @Test
     void stepsOnlyWhileTheImageShowsItsOwnLastReport() {
@@ -124,7 +125,7 @@ class MembershipMoverTest {
     private boolean isLeftAlone(Partition known) {
         reports.clear();
         group.changes.clear();
-        new MembershipMover(1, PeerSpace.AMPLE, (id, report) -> reports.add(report))
+        new MembershipMover(1, PeerSpace.AMPLE, (id, report) -> reports.add(report), id -> {})
                 .attend(group, known, TERM, 1, peer -> false);
         boolean nothingDone = reports.isEmpty() && group.changes.isEmpty();
         assertThat(known.isAtRest(TERM, 1)).isEqualTo(nothingDone);

@@ -214,9 +214,12 @@ public final class ClientDirectory {
 
     /** The connections to any node that use this id. */
     public synchronized List<Registration> connected(String id) {
-        return registrations.getOrDefault(id, List.of()).stream()
-                .filter(each -> each.node() != NO_NODE)
-                .toList();
+        List<Registration> all = registrations.getOrDefault(id, List.of());
+        int orphaned = 0; // they are sorted first
+        while (orphaned < all.size() && all.get(orphaned).node() == NO_NODE) {
+            orphaned++;
+        }
+        return all.subList(orphaned, all.size());
     }
 
     /** The connections that send heartbeats to this node. */

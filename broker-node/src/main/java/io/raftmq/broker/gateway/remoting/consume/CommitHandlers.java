@@ -45,6 +45,7 @@ final class CommitHandlers {
     private final FilterSplits splits;
     private final StalledResets resets;
     private final VipMembers vipMembers;
+    private final UnstoredCommits unstored;
     private final BroadcastOffsets broadcasts;
     private final HeartbeatWait heartbeats = new HeartbeatWait(System::nanoTime);
 
@@ -57,7 +58,9 @@ final class CommitHandlers {
             Cohorts cohorts,
             FilterSplits splits,
             StalledResets resets,
-            VipMembers vipMembers) {
+            VipMembers vipMembers,
+            UnstoredCommits unstored) {
+        this.unstored = unstored;
         this.vipMembers = vipMembers;
         this.splits = splits;
         this.cohorts = cohorts;
@@ -190,6 +193,7 @@ final class CommitHandlers {
         ClassicQueueRequest.Builder builder = QueueCalls.request(action, group, topic, request.integer("queueId"))
                 .setClientId(action == ClassicAction.CLASSIC_OVERWRITE ? "" : client)
                 .setOffset(request.number("commitOffset"))
+                .setUnawaited(request.isOneWay())
                 .setVipPort(exchange.connection().isVipPort())
                 .setRecreated(PullPositions.isRecreated(exchange, group, topic))
                 .setConnection(exchange.connection().address())
@@ -207,6 +211,11 @@ final class CommitHandlers {
                 .thenCompose(queue -> verify(exchange, commit, queue))
                 .thenApply(queue -> {
                     resets.observe(exchange, topic, commit, queue);
+                    if (queue.getDeferred() && exchange.connection().isOpen()) {
+                        unstored.add(group, topic.uid(), commit.getPartition());
+                    } else if (queue.getDeferred()) {
+                        var unused = unstored.store(group, topic.uid(), commit.getPartition());
+                    }
                     if (action != ClassicAction.CLASSIC_ADVANCE) {
                         reporter.committed(group, topic.name());
                     }

@@ -33,7 +33,9 @@ public final class ConsumeHandlers {
         RetryWaits retryWaits = new RetryWaits(System::nanoTime);
         FilterSplits splits = new FilterSplits(subscriptions, maySplit, System::nanoTime);
         context.every(Duration.ofSeconds(5), context.node().loops().next(), splits::evict);
+        UnstoredCommits unstored = new UnstoredCommits(context);
         context.clients().onGroupChange(group -> {
+            var unused = unstored.store(group);
             cohorts.changed(group, context.clients().members(group));
             retryWaits.changed(group, context.clients().members(group));
             pushGroups.changed(group, context.clients().members(group));
@@ -46,11 +48,12 @@ public final class ConsumeHandlers {
         ReadAhead readAhead = new ReadAhead();
         SubscriptionVersions versions = new SubscriptionVersions(context.clients());
         StalledResets resets = new StalledResets(rebalances);
-        MembershipHandlers membership = new MembershipHandlers(context, queues, versions, cohorts, popMembers);
+        MembershipHandlers membership =
+                new MembershipHandlers(context, queues, unstored, versions, cohorts, popMembers);
         membership.register(table);
         VipMembers vipMembers = new VipMembers(context, splits, rebalances);
         CommitHandlers commits = new CommitHandlers(
-                context, queues, reporter, rebalances, pushGroups, cohorts, splits, resets, vipMembers);
+                context, queues, reporter, rebalances, pushGroups, cohorts, splits, resets, vipMembers, unstored);
         commits.register(table);
         vipMembers.register(table);
         new LockHandlers(context, queues, rebalances, readAhead, cohorts, splits, resets).register(table);
@@ -64,7 +67,8 @@ public final class ConsumeHandlers {
                 cohorts,
                 retryWaits,
                 new PullPositions(context, queues, rebalances, splits, broadcasts),
-                readAhead);
+                readAhead,
+                unstored);
         table.register(PullHandler.PULL_MESSAGE, pull);
         table.register(PullHandler.LITE_PULL_MESSAGE, pull);
     }

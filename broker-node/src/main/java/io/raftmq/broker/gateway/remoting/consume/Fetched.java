@@ -103,6 +103,9 @@ record Fetched(List<Encoded> messages, long nextOffset, long minOffset, long max
 
     /** The messages as the body of a response. */
     byte[] body() {
+        if (messages.size() == 1) {
+            return messages.get(0).bytes();
+        }
         ByteBuffer body = ByteBuffer.allocate(bytes(messages.size()));
         for (int i = 0; i < messages.size(); i++) {
             body.put(messages.get(i).bytes());

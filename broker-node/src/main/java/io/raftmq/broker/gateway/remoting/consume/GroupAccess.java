@@ -10,24 +10,33 @@ import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
-import java.util.regex.Pattern;
 
 /** What every request of a consumer group checks first. */
 final class GroupAccess {
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.%|-]{1,127}");
+    private static final int MAX_NAME_CHARS = 127;
 
     private GroupAccess() {}
 
     /** Returns the name if the user may act as that group, and it is valid. */
     static String requireName(Exchange exchange, String group) {
         exchange.requireGroup(group);
-        if (!NAME.matcher(group).matches()) {
+        if (!isValid(group)) {
             throw new RefusedException(
                     ResponseCode.INVALID_PARAMETER,
                     "group name " + RefusedException.quote(group)
                             + " is not valid: use 1 to 127 characters from a-z A-Z 0-9 _ % | -");
         }
         return group;
+    }
+
+    private static boolean isValid(String group) {
+        for (int i = 0; i < group.length(); i++) {
+            char c = group.charAt(i);
+            if (c > Byte.MAX_VALUE || !(Character.isLetterOrDigit(c) || "_.%|-".indexOf(c) >= 0)) {
+                return false;
+            }
+        }
+        return !group.isEmpty() && group.length() <= MAX_NAME_CHARS;
     }
 
     /** The same, for a group that can be consumed by offset. */

@@ -36,6 +36,7 @@ final class MembershipHandlers {
     private final GatewayContext context;
     private final ClientDirectory clients;
     private final QueueCalls queues;
+    private final UnstoredCommits unstored;
     private final SubscriptionVersions versions;
     private final Cohorts cohorts;
     private final PopMembers pop;
@@ -43,13 +44,19 @@ final class MembershipHandlers {
     private final DuplicateIds duplicates;
 
     MembershipHandlers(
-            GatewayContext context, QueueCalls queues, SubscriptionVersions versions, Cohorts cohorts, PopMembers pop) {
+            GatewayContext context,
+            QueueCalls queues,
+            UnstoredCommits unstored,
+            SubscriptionVersions versions,
+            Cohorts cohorts,
+            PopMembers pop) {
         this.pop = pop;
         this.versions = versions;
         this.cohorts = cohorts;
         this.reporter = new RefusalReporter(context.node().refusals());
         this.duplicates = new DuplicateIds(context, reporter);
         this.queues = queues;
+        this.unstored = unstored;
         this.context = context;
         this.clients = context.clients();
     }
@@ -126,7 +133,7 @@ final class MembershipHandlers {
                 .thenCompose(response -> {
                     long leftNanos = TimeUnit.MILLISECONDS.toNanos(AWAIT_COMMITS_MS) - (System.nanoTime() - began);
                     return exchange.onLoop(spread(exchange)
-                            .thenApply(known -> response)
+                            .thenCombine(unstored.store(group), (known, stored) -> response)
                             .completeOnTimeout(response, leftNanos, TimeUnit.NANOSECONDS));
                 });
     }

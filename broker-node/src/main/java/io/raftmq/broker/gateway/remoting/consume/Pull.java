@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * One pull request, and what kind of consumer made it.
  *
  * @param topic as the client names it
+ * @param commitOffset 0 if none; clients clear the commit flag when they pull from another broker id than 0, so that is ignored
  * @param version of the client's subscription; 0 if it sends none
  * @param member as known when the pull arrived
  */
@@ -22,6 +23,7 @@ record Pull(
         String topic,
         int partition,
         long offset,
+        long commitOffset,
         int flags,
         long version,
         @Nullable Member member) {
@@ -39,6 +41,7 @@ record Pull(
                 request.text("topic"),
                 request.integer("queueId"),
                 request.number("queueOffset"),
+                Math.max(0, request.number("commitOffset", 0)),
                 request.integer("sysFlag"),
                 request.number("subVersion", 0),
                 clients.member(group, exchange.connection()));
@@ -51,11 +54,6 @@ record Pull(
     int waitMs() {
         long waitMs = (flags & MAY_WAIT) == 0 ? 0 : exchange.request().number("suspendTimeoutMillis");
         return (int) Math.max(0, Math.min(MAX_WAIT_MS, waitMs));
-    }
-
-    /** Clients clear the commit flag when they pull from another broker id than 0, so only the offset counts. */
-    long commitOffset() {
-        return Math.max(0, exchange.request().number("commitOffset", 0));
     }
 
     /** Whether a push consumer says that it has not finished all messages before this pull's offset. */

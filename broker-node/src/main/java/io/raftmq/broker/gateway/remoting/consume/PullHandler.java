@@ -45,12 +45,13 @@ final class PullHandler implements CommandHandler {
     private static final Duration PARKED = Duration.ofMillis(50);
 
     private final GatewayContext context;
-    private final Subscriptions subscriptions;
+    private final ResolvedFilters filters;
     private final SubscriptionVersions versions;
     private final Cohorts cohorts;
     private final RetryWaits retryWaits;
     private final PullPositions positions;
     private final ReadAhead readAhead;
+    private final UnstoredCommits unstored;
 
     PullHandler(
             GatewayContext context,
@@ -59,8 +60,10 @@ final class PullHandler implements CommandHandler {
             Cohorts cohorts,
             RetryWaits retryWaits,
             PullPositions positions,
-            ReadAhead readAhead) {
-        this.subscriptions = subscriptions;
+            ReadAhead readAhead,
+            UnstoredCommits unstored) {
+        this.unstored = unstored;
+        this.filters = new ResolvedFilters(subscriptions);
         this.versions = versions;
         this.cohorts = cohorts;
         this.retryWaits = retryWaits;
@@ -150,6 +153,12 @@ final class PullHandler implements CommandHandler {
                         context.node().api().image().featureLevel()))
                 .setFence(positions.fence(pull, topic))
                 .build();
+        if (pull.commitOffset() > 0
+                && pull.member() != null
+                && key.partition() >= 0
+                && key.partition() < topic.partitions()) {
+            unstored.add(pull.group(), topic.uid(), key.partition());
+        }
         long sentNanos = System.nanoTime();
         RetryAccess access = new RetryAccess(pull, topic);
         return access.fetch(fetch)
@@ -162,8 +171,7 @@ final class PullHandler implements CommandHandler {
         Selector sent = pull.hasSubscription()
                 ? Selector.of(request.text("expressionType", Selector.TAG), request.text("subscription", "*"))
                 : versions.unannounced(pull);
-        PullFilter filter = subscriptions.filter(
-                pull.group(), pull.topic(), context.clients().member(pull.group(), pull.connection()), sent);
+        PullFilter filter = filters.of(pull, context.clients().member(pull.group(), pull.connection()), sent);
         Optional<RetryShare> share =
                 cohorts.retryShare(pull.group(), pull.connection().clientId(), pull.topic());
         if (SystemTopic.RETRY.matches(pull.topic()) && pull.topic().equals(SystemTopic.RETRY.of(pull.group()))) {

@@ -56,8 +56,10 @@ final class QueueCalls {
                     if (last.remove(queue, done) && last.isEmpty()) {
                         pending.remove(exchange.connection());
                     }
-                    // Not directly: a long line of expired requests would recurse.
-                    exchange.connection().loop().execute(() -> done.complete(true));
+                    if (done.getNumberOfDependents() > 0) {
+                        // Not directly: a long line of expired requests would recurse.
+                        exchange.connection().loop().execute(() -> done.complete(true));
+                    }
                 });
     }
 

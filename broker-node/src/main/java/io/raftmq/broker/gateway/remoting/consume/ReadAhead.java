@@ -37,7 +37,7 @@ final class ReadAhead {
     }
 
     synchronized @Nullable Entry take(Key key) {
-        Entry entry = entries.remove(key);
+        Entry entry = entries.isEmpty() ? null : entries.remove(key);
         if (entry == null) {
             return null;
         }

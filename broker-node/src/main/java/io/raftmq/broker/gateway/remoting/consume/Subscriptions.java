@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,6 +48,7 @@ final class Subscriptions {
     private final GatewayCounters counters;
     private final Function<String, Optional<ConsumerGroup>> registered;
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
+    private final AtomicLong changes = new AtomicLong();
     /** By group, then by topic. */
     private final Map<String, SortedMap<String, Conflict>> conflicts = new HashMap<>();
 
@@ -69,6 +71,12 @@ final class Subscriptions {
     /** Takes no lock, so the directory may call it under its own. */
     void changed(String group) {
         changed.add(group);
+        changes.incrementAndGet();
+    }
+
+    /** Rises whenever the members of any group have changed. */
+    long changes() {
+        return changes.get();
     }
 
     /** Logs and counts the group's new conflicts without waiting for a pull. */
@@ -121,11 +129,10 @@ final class Subscriptions {
     /** The live and awaited filters of a topic; may be empty if there is only one. */
     Set<Filter> differing(String group, String topic) {
         Conflict conflict = conflictsOf(group).get(topic);
-        var awaited = registered
-                .apply(group)
-                .filter(known -> known.mode() != GroupMode.BROADCAST)
-                .map(known -> List.copyOf(known.sets().filtersOf(TopicNames.toNative(topic))))
-                .orElse(List.of());
+        ConsumerGroup known = registered.apply(group).orElse(null);
+        List<String> awaited = known == null || known.mode() == GroupMode.BROADCAST
+                ? List.of()
+                : known.sets().filtersOf(TopicNames.toNative(topic));
         if (awaited.size() <= 1 && (conflict == null || !conflict.ofFilters())) {
             return Set.of();
         }

@@ -167,7 +167,13 @@ final class ClassicModel {
                 consumer.vip = !consumer.vip;
             }
             case RESTART_GATEWAY -> restartGateway();
-            case CHANGE_LEADER -> queue.changeLeader();
+            case CHANGE_LEADER -> {
+                if (choice % 4 == 3) {
+                    queue.handOver();
+                } else {
+                    queue.changeLeader();
+                }
+            }
             case TRIM -> trim(retainedOffset(choice));
             case RESET -> reset(retainedOffset(choice));
             case RECREATE -> recreate();

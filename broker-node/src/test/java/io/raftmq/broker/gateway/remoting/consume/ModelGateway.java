@@ -114,6 +114,7 @@ final class ModelGateway {
         var commit = offsetRequest(
                         client, fault == Fault.COMMITS_OVERRIDE_RESETS ? ClassicAction.CLASSIC_OVERWRITE : action)
                 .setOffset(offset)
+                .setUnawaited(true)
                 .setFromStart(isRecreated());
         ClassicQueueResponse outcome = call(client, commit);
         if (outcome == null) {

@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
 import io.raftmq.broker.partition.PartitionJumps;
+import io.raftmq.broker.partition.TestBatches;
 import io.raftmq.broker.partition.TestPartition;
 import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.Decision;
@@ -8,6 +9,7 @@ import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ClassicQueueResponse;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** A real partition behind the calls that {@code FetchHandler} and {@code ClassicQueueHandler} make, and the messages in it. */
 final class ModelQueue {
     static final String GROUP = "g";
+
+    private static final long DEFER_MS = 2_000;
 
     /** Compared by identity: a recreated topic and a recovery use offsets again. */
     static final class Message {
@@ -71,10 +75,20 @@ final class ModelQueue {
         partition.now += ms;
         leadingMs += ms;
         partition.leader.classic().ageLocks(now());
+        storeDueOffsets();
+        if (ms >= DEFER_MS && !partition.leader.deferredOffsets().isEmpty()) {
+            throw new AssertionError("an offset is still deferred");
+        }
+    }
+
+    private void storeDueOffsets() {
+        partition.leader.deferredOffsets().storeDue(DEFER_MS, now());
     }
 
     List<Message> produce(int... tags) {
-        partition.produce(tags.length);
+        partition.leader.decideProduce(TestBatches.plain(tags.length), partition.now);
+        storeDueOffsets();
+        partition.commitAll();
         for (int tag : tags) {
             messages.add(new Message(end(), tag));
         }
@@ -99,6 +113,26 @@ final class ModelQueue {
         partition.reload();
         partition.leaderChange();
         leadingMs = 0;
+    }
+
+    /** Loses no offset. */
+    void handOver() {
+        partition.leader.deferredOffsets().suspend(now());
+        storeDueOffsets();
+        partition.commitAll();
+        long before = call(ClassicQueueRequest.newBuilder()
+                        .setGroup(GROUP)
+                        .setUnawaited(true)
+                        .build())
+                .getOffset();
+        changeLeader();
+        requireStored(before);
+    }
+
+    private void requireStored(long offset) {
+        if (committed() != offset) {
+            throw new AssertionError("offset " + offset + " is not stored");
+        }
     }
 
     void recreate() {
@@ -142,6 +176,9 @@ final class ModelQueue {
             return null;
         }
         ClassicQueue queue = partition.committed(decision);
+        if (!request.getUnawaited() && !request.hasFilters() && request.getAction() != ClassicAction.CLASSIC_RESUME) {
+            requireStored(queue.offset());
+        }
         var response = ClassicQueueResponse.newBuilder()
                 .setLogStartOffset(start())
                 .setEndOffset(end())
