@@ -77,7 +77,12 @@ public final class RaftTransport implements AutoCloseable {
         this.appendEntries = new AppendEntriesHandler(lanes.entries, lanes.urgent);
         Overload overload = new Overload();
         this.elections = new ElectionDirector(
-                self, this::isSuspect, this::keepInTouch, lanes.elections, overload::requestSlackNanos);
+                self,
+                this::isSuspect,
+                this::isAnyPeerSuspect,
+                this::keepInTouch,
+                lanes.elections,
+                overload::requestSlackNanos);
         this.liveness = new NodeLiveness(self, elections.timeoutScale().replicas(), overload);
         this.network = new NodeNetwork(
                 options.connections(),
@@ -219,6 +224,10 @@ public final class RaftTransport implements AutoCloseable {
 
     private boolean isSuspect(NodeAddress peer) {
         return liveness.isSuspect(peer);
+    }
+
+    private boolean isAnyPeerSuspect() {
+        return liveness.isAnyPeerSuspect();
     }
 
     private void keepInTouch(NodeAddress peer) {

@@ -71,7 +71,7 @@ final class TrimDecider {
 
     /** Where the queue would begin under this retention, once no grace period delays it. */
     long startUnder(Retention retention, long nowMs) {
-        long bySize = Math.min(newestBatch(), bySize(retention.maxBytes()));
+        long bySize = keepingNewest(bySize(retention.maxBytes()));
         Timeline timeline = pipeline.timeline().afterGrace();
         long target = Math.max(byAge(retention.maxAgeMs(), timeline, nowMs), bySize);
         return Math.max(queue.start(), Math.min(target, firstWaitingRetry(retention, timeline, nowMs)));
@@ -101,10 +101,9 @@ final class TrimDecider {
 
     private long target(Retention retention, long time) {
         long byAge = byAge(retention.maxAgeMs(), pipeline.timeline(), time);
-        long bySize =
-                Math.min(newestBatch(), Math.max(bySize(retention.maxBytes()), byPressure(retention.pressedBelow())));
+        long bySize = keepingNewest(Math.max(bySize(retention.maxBytes()), byPressure(retention.pressedBelow())));
         // With batches in flight the end is not the end any more when the trim is replayed: keep the newest one then.
-        return Math.max(pipeline.isIdle() ? byAge : Math.min(byAge, newestBatch()), bySize);
+        return Math.max(pipeline.isIdle() ? byAge : keepingNewest(byAge), bySize);
     }
 
     private long firstWaitingRetry(Retention retention, Timeline timeline, long time) {
@@ -121,14 +120,20 @@ final class TrimDecider {
         if (maxAgeMs < 0) {
             return 0;
         }
-        QueueEntry oldest = timeline.jumps().isEmpty() ? null : queue.floor(queue.start());
-        long cutoff = applied.head.pauses().cutoff(timeline, oldest == null ? 0 : oldest.storeTimeMs(), time, maxAgeMs);
-        return queue.firstWhere(batch -> batch.storeTimeMs() > cutoff);
+        QueueEntry oldest = queue.floor(queue.start());
+        if (oldest == null) {
+            return queue.start();
+        }
+        long oldestMs = timeline.jumps().isEmpty() ? 0 : oldest.storeTimeMs();
+        long cutoff = applied.head.pauses().cutoff(timeline, oldestMs, time, maxAgeMs);
+        return oldest.storeTimeMs() > cutoff ? queue.start() : queue.firstWhere(batch -> batch.storeTimeMs() > cutoff);
     }
 
     private long bySize(long maxBytes) {
         long stored = applied.head.storedBytes();
-        return maxBytes < 0 ? 0 : queue.firstWhere(batch -> stored - batch.bytesBefore() <= maxBytes);
+        return maxBytes < 0 || stored - applied.head.trimmedBytes() <= maxBytes
+                ? 0
+                : queue.firstWhere(batch -> stored - batch.bytesBefore() <= maxBytes);
     }
 
     /** A trim would delete the whole archive before it freed a local byte. */
@@ -138,9 +143,12 @@ final class TrimDecider {
                 : queue.firstWhere(batch -> batch.queuedIndex() >= belowIndex);
     }
 
-    private long newestBatch() {
+    private long keepingNewest(long target) {
+        if (target <= queue.start()) {
+            return target;
+        }
         QueueEntry newest = queue.floor(applied.head.endOffset() - 1);
-        return newest == null ? applied.head.endOffset() : newest.baseOffset();
+        return Math.min(target, newest == null ? applied.head.endOffset() : newest.baseOffset());
     }
 
     Trim trimTo(long target) {

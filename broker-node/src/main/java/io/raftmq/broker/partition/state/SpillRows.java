@@ -30,6 +30,9 @@ public final class SpillRows implements SpillStore {
 
     private final StateOverlay state;
 
+    /** Known since the last search. A leader asks every second, and a search opens a RocksDB iterator. */
+    private boolean noneDiscarded;
+
     SpillRows(StateOverlay state) {
         this.state = state;
     }
@@ -174,6 +177,7 @@ public final class SpillRows implements SpillStore {
             state.abandon(table.key(id), table.end(id));
         }
         if (hasPlaces) {
+            noneDiscarded = false;
             state.put(DISCARDED.key(id), SpillLayout.offsets(List.of(0L)));
         }
     }
@@ -185,7 +189,8 @@ public final class SpillRows implements SpillStore {
 
     /** Whether discarded places still pin their batches. */
     public boolean hasDiscarded() {
-        return firstDiscarded() != null;
+        noneDiscarded = noneDiscarded || firstDiscarded() == null;
+        return !noneDiscarded;
     }
 
     /** Removes up to {@code most} places of one discarded generation, and answers them. */

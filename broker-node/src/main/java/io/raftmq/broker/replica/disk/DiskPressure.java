@@ -52,6 +52,7 @@ public final class DiskPressure implements AutoCloseable {
     /** Five minutes: a disk at its threshold crosses it every few seconds. */
     private static final int ROUNDS_BETWEEN_WARNINGS = 600;
 
+    private static final int ROUNDS_BETWEEN_SIZES = 10;
     private static final int MAX_NAMED = 100;
     private static final int MAX_SIZES = 10_000;
     private static final long MIN_SIZE_BYTES = 64 << 10;
@@ -79,6 +80,7 @@ public final class DiskPressure implements AutoCloseable {
     // On the thread:
     private long scannedIndex = -1;
     private boolean lacksReplicas;
+    private long sizedLogBytes;
     private long round;
     private long announceUntil;
     private long warnFrom;
@@ -152,14 +154,16 @@ public final class DiskPressure implements AutoCloseable {
     }
 
     private void measure(MetadataImage now) {
-        if (now.index() != scannedIndex) {
+        boolean metadataChanged = now.index() != scannedIndex;
+        if (metadataChanged) {
             scannedIndex = now.index();
             lacksReplicas = absentReplicas(now) > 0;
         }
         long stateLimit = budget.limit(now, tiered.cachedBytes()); // may wait, so the disk is measured after it
         StoreStats stats = store.stats();
+        // First: a replica that is erased meanwhile must not count as staying.
         List<ReplicaSize> sizes =
-                replicaSizes(stats); // first: a replica that is erased meanwhile must not count as staying
+                metadataChanged || areSizesStale(stats) ? replicaSizes(stats) : usage.getReplicasList();
         disk.look();
         tiered.releaseCache();
         store.keepLogForStandby(disk.hasSpaceToSpare());
@@ -193,7 +197,17 @@ public final class DiskPressure implements AutoCloseable {
                 stats.logBytes() - stats.logBytesLive());
     }
 
+    /** Listing the sizes visits and sorts all replicas, so a healthy node skips it while its log hardly changes. */
+    private boolean areSizesStale(StoreStats stats) {
+        return round % ROUNDS_BETWEEN_SIZES == 0
+                || round <= announceUntil
+                || lacksReplicas
+                || Math.abs(stats.logBytesLive() - sizedLogBytes) >= MIN_SIZE_BYTES
+                || usage.getReplicasList().stream().anyMatch(ReplicaSize::getIncomplete);
+    }
+
     private List<ReplicaSize> replicaSizes(StoreStats stats) {
+        sizedLogBytes = stats.logBytesLive();
         return withState(
                         store.logSpace().bytesByGroup(), tiered.remoteBytes(), stats.logBytesLive(), stats.stateBytes())
                 .entrySet()

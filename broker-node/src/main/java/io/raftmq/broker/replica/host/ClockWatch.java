@@ -69,7 +69,9 @@ public final class ClockWatch {
         }
         bases = nextBases;
         unsettled = nextUnsettled;
-        warn(image, nowMs);
+        if (!unsettled.isEmpty()) {
+            warn(image, nowMs);
+        }
         return changed;
     }
 

@@ -48,6 +48,10 @@ public final class DiskHealth {
         return hangs(of(peer), SUSPECT_MILLIS, own);
     }
 
+    boolean isAnySuspect() {
+        return peers.keySet().stream().anyMatch(this::isSuspect);
+    }
+
     /** Whether the disk of {@code peer} is not stalled now and has not hung recently. */
     public boolean isSteady(NodeAddress peer) {
         DiskReport report = of(peer);

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -52,6 +53,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
 
     private final NodeAddress self;
     private final Predicate<NodeAddress> isSuspect;
+    private final BooleanSupplier isAnySuspect;
     private final Consumer<NodeAddress> keepInTouch;
     private final Executor workers;
     private final Map<String, ReplicaElections> replicas = new ConcurrentHashMap<>();
@@ -79,11 +81,13 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     public ElectionDirector(
             NodeAddress self,
             Predicate<NodeAddress> isSuspect,
+            BooleanSupplier isAnySuspect,
             Consumer<NodeAddress> keepInTouch,
             Executor workers,
             LongSupplier slackNanos) {
         this.self = self;
         this.isSuspect = isSuspect;
+        this.isAnySuspect = isAnySuspect;
         this.keepInTouch = keepInTouch;
         this.workers = workers;
         this.scale = new TimeoutScale(replicas::size, slackNanos);
@@ -245,8 +249,9 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         long now = System.nanoTime();
         List<ReplicaElections> leaderless = new ArrayList<>();
         List<ReplicaElections> routine = new ArrayList<>();
+        boolean anySuspect = isAnySuspect.getAsBoolean();
         for (ReplicaElections replica : replicas.values()) {
-            boolean unwell = replica.seemsUnwell();
+            boolean unwell = replica.seemsUnwell(anySuspect);
             // While a peer is down that is true of every leader, and each was reviewed when the peer became suspect.
             if (unwell && !replica.isLeader()) {
                 leaderless.add(replica);

@@ -56,6 +56,10 @@ public final class FailureDetector {
         return health != null && health.isSuspect();
     }
 
+    boolean isAnySuspect() {
+        return peers.values().stream().anyMatch(PeerHealth::isSuspect);
+    }
+
     /** A connection with {@code peer} stands. */
     public synchronized List<Change> onUp(NodeAddress peer, long nowNanos) {
         PeerHealth health = peers.computeIfAbsent(peer, p -> new PeerHealth(nowNanos));

@@ -31,6 +31,7 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
 
     private static final long UNREAD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long TICK_MILLIS = 50;
+    private static final int TICKS_PER_CLOCK_CHECK = 20;
     private static final long LOGGED_SLACK_MILLIS = 1_000;
     private static final long WARNED_PAUSE_MILLIS = 1_000;
 
@@ -57,6 +58,7 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
     private long tickedNanos = System.nanoTime();
     private boolean overloadLogged;
     private long announcedPauses;
+    private long ticks;
 
     /** Begins to judge, and to keep {@code overload} up to date. */
     public NodeLiveness(NodeAddress self, IntSupplier replicas, Overload overload) {
@@ -76,6 +78,10 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
 
     public boolean isSuspect(NodeAddress peer) {
         return detector.isSuspect(peer) || disks.isSuspect(peer);
+    }
+
+    public boolean isAnyPeerSuspect() {
+        return detector.isAnySuspect() || disks.isAnySuspect();
     }
 
     /** Sets the peers in the other site. They may be silent for longer, and their delays lengthen no timeout of this node. */
@@ -214,7 +220,9 @@ public final class NodeLiveness implements LinkObserver, AutoCloseable {
                 log.info(text, self, gapMillis);
             }
         }
-        clockWarnings.check(clockOffsetMillis(), now).ifPresent(warning -> log.warn("[{}] {}", self, warning));
+        if (++ticks % TICKS_PER_CLOCK_CHECK == 0) {
+            clockWarnings.check(clockOffsetMillis(), now).ifPresent(warning -> log.warn("[{}] {}", self, warning));
+        }
     }
 
     private void adaptTimeouts(long now) {

@@ -419,15 +419,15 @@ public final class ReplicaElections {
     }
 
     /** Whether it seems to need an election or a step down, as far as can be told without its lock; to be asked often. */
-    boolean seemsUnwell() {
+    boolean seemsUnwell(boolean anyPeerSuspect) {
         if (isLeader()) {
             hasLed = true;
-            return voters.stream().anyMatch(isSuspect);
+            return anyPeerSuspect && voters.stream().anyMatch(isSuspect);
         }
         NodeAddress known = wellLeader;
         return !attemptAhead
                 && !waitsForFirstLeader()
-                && (known == null || renounced || isSuspect.test(known) || wasRemoved(known));
+                && (known == null || renounced || (anyPeerSuspect && isSuspect.test(known)) || wasRemoved(known));
     }
 
     /** Whether it is time to look at a follower that seems well. Who has just begun to collect votes is given time to lead. */

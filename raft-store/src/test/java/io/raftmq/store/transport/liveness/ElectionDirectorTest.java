@@ -36,8 +36,8 @@ class ElectionDirectorTest {
         String waits = groups.get(0);
         String knows = groups.get(1);
         List<Timer> timers = new ArrayList<>();
-        try (ElectionDirector director =
-                new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run, () -> 0)) {
+        try (ElectionDirector director = new ElectionDirector(
+                address(SELF), suspects::contains, () -> !suspects.isEmpty(), peer -> {}, Runnable::run, () -> 0)) {
             for (String group : List.of(waits, knows)) {
                 timers.add(electionOf(group));
                 director.add(follower(group), VOTERS, null, false, follower -> {});
@@ -59,8 +59,8 @@ class ElectionDirectorTest {
 
     @Test
     void timeoutsFollowTheNumberOfRunningReplicas() {
-        try (ElectionDirector director =
-                new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run, () -> 0)) {
+        try (ElectionDirector director = new ElectionDirector(
+                address(SELF), suspects::contains, () -> !suspects.isEmpty(), peer -> {}, Runnable::run, () -> 0)) {
             IntStream.range(0, 1_000)
                     .forEach(i -> director.add(follower("g2-" + i), VOTERS, null, false, follower -> {}));
             assertThat(director.timeoutScale().ofMillis(450)).isEqualTo(900);
@@ -93,8 +93,8 @@ class ElectionDirectorTest {
         List<String> groups = whereThisNodeHasRank(0, 1_001);
         String last = groups.get(1_000);
         List<Timer> timers = groups.stream().map(this::electionOf).toList();
-        try (ElectionDirector director =
-                new ElectionDirector(address(SELF), suspects::contains, peer -> {}, Runnable::run, () -> 0)) {
+        try (ElectionDirector director = new ElectionDirector(
+                address(SELF), suspects::contains, () -> !suspects.isEmpty(), peer -> {}, Runnable::run, () -> 0)) {
             groups.subList(0, 1_000)
                     .forEach(group -> director.add(follower(group), theirVoters, null, false, follower -> {}));
             ReplicaElections replica = director.add(follower(last), VOTERS, null, goesFirst, follower -> {});

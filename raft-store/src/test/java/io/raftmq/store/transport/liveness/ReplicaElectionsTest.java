@@ -233,9 +233,9 @@ class ReplicaElectionsTest {
     void aFollowerThatIsWellIsLookedAtSeldomButOftenAfterSomebodyStoodForElection() {
         ReplicaElections follower = replica(State.STATE_FOLLOWER);
         now += TimeUnit.MINUTES.toNanos(1);
-        assertThat(follower.seemsUnwell()).as("its leader is not known yet").isTrue();
+        assertThat(follower.seemsUnwell(true)).as("its leader is not known yet").isTrue();
         follower.leaderIsWell(now, ReplicaElections.addressOf(OTHER));
-        assertThat(follower.seemsUnwell()).isFalse();
+        assertThat(follower.seemsUnwell(true)).isFalse();
         now += TimeUnit.SECONDS.toNanos(9);
         assertThat(follower.needsLook(now)).isFalse();
         follower.onVoteAsked(THIRD.toString(), true);
@@ -243,9 +243,9 @@ class ReplicaElectionsTest {
         now += TimeUnit.SECONDS.toNanos(1);
         follower.onVoteAsked(THIRD.toString(), true);
         assertThat(follower.needsLook(now)).isTrue();
-        assertThat(follower.seemsUnwell()).as("its leader is another").isFalse();
+        assertThat(follower.seemsUnwell(true)).as("its leader is another").isFalse();
         follower.onVoteAsked(OTHER.toString(), true);
-        assertThat(follower.seemsUnwell()).isTrue();
+        assertThat(follower.seemsUnwell(true)).isTrue();
     }
 
     @Test
@@ -254,7 +254,7 @@ class ReplicaElectionsTest {
         replica.leaderIsWell(now, ReplicaElections.addressOf(OTHER));
         assertThat(replica.needsLook(now)).isFalse();
         state = State.STATE_LEADER;
-        assertThat(replica.seemsUnwell()).isFalse();
+        assertThat(replica.seemsUnwell(true)).isFalse();
         state = State.STATE_FOLLOWER;
         assertThat(replica.needsLook(now)).isTrue();
     }
