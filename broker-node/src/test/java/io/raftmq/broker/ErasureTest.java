@@ -48,6 +48,7 @@ import io.raftmq.store.commitlog.api.CommitLogOptions;
 import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.raft.RaftStoreOptions;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -138,6 +139,7 @@ class ErasureTest {
                 new PartitionReports(NODE, () -> 0, gateway, timer),
                 new DiskWatch(new FileSystemSpace(dir), config.storage(), store::stats, () -> 0, () -> 0),
                 PeerSpace.AMPLE,
+                Duration.ZERO,
                 new Quarantine(NODE, store::localGroups, () -> image),
                 () -> image,
                 () -> true,
