@@ -161,6 +161,13 @@ class CopyAccessTest {
                     .isEqualTo(NO_PERMISSION);
             assertThat(member.ask(retries.of(HEARTBEAT)).code()).isZero();
             Map<String, String> pull = new HashMap<>(retries.of(PULL).fields());
+            for (int seconds = 0; seconds < 120; seconds += 20) {
+                assertThat(member.ask(Command.request(PULL, pull)).number("nextBeginOffset", 0))
+                        .as("while a permitted member may be restarting")
+                        .isZero();
+                Thread.sleep(20_000);
+                assertThat(member.ask(retries.of(HEARTBEAT)).code()).isZero();
+            }
             StringBuilder delivered = new StringBuilder();
             Nodes.await("a retry", () -> {
                 Command response = member.ask(Command.request(PULL, pull));

@@ -206,7 +206,7 @@ final class PullHandler implements CommandHandler {
             if (passed == 0 && key.offset() < fetched.maxOffset()) {
                 pull.exchange().memory().release(response.reservedBytes());
                 if (fetched.withheld()) {
-                    return access.passWithheld(positions);
+                    return access.passWithheld(positions, retryWaits);
                 }
                 if (key.filter().retries() != null) {
                     return positions.awaitTurn(pull, topic);

@@ -50,14 +50,15 @@ final class RetryAccess {
 
     /**
      * Responds to a pull that stands at a withheld retry which no other member takes. Once a push consumer has finished the earlier ones,
-     * that retry becomes a dead letter, so that it is kept and blocks no later one. Other readers are refused.
+     * and no permitted member can still be restarting, that retry becomes a dead letter, so that it is kept and blocks no later one. Other readers are refused.
      */
-    CompletableFuture<Command> passWithheld(PullPositions positions) {
+    CompletableFuture<Command> passWithheld(PullPositions positions, RetryWaits waits) {
         if (pull.member() == null || !pull.isPush()) {
             exchange.requireRead(topic.name());
         }
         CompletableFuture<Command> committed = positions.awaitTurn(pull, topic);
         if (pull.hasUnfinished()
+                || waits.awaitsMembers(pull.group())
                 || exchange.withheldRetries(pull.group(), topic.name()).isEmpty()) {
             return committed;
         }

@@ -34,6 +34,16 @@ final class RetryWaits {
         changes.compute(group, (name, before) -> members.isEmpty() ? null : new Change(nanos.getAsLong(), members));
     }
 
+    /** Whether a member that is missing now may only be restarting. */
+    boolean awaitsMembers(String group) {
+        Change change = changes.get(group);
+        return change == null || isRecent(change);
+    }
+
+    private boolean isRecent(Change change) {
+        return nanos.getAsLong() - change.atNanos() < LIMIT.toNanos();
+    }
+
     /**
      * A client's share of the retry topic; empty if it gets everything.
      *
@@ -41,7 +51,7 @@ final class RetryWaits {
      */
     Optional<RetryShare> narrow(Optional<RetryShare> share, String group, String client, SubscriptionSets recent) {
         Change change = changes.get(group);
-        if (change == null || nanos.getAsLong() - change.atNanos() >= LIMIT.toNanos()) {
+        if (change == null || !isRecent(change)) {
             return share;
         }
         // A client that has just reconnected may be any member.
