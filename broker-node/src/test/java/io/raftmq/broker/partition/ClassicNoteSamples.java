@@ -3,11 +3,15 @@ package io.raftmq.broker.partition;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.partition.format.EntryBuilder;
+import io.raftmq.broker.partition.format.EntryReader;
+import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.model.group.ClassicMarks;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ResetFollowers;
 import io.raftmq.broker.partition.model.group.SendBacks;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +23,9 @@ public final class ClassicNoteSamples {
             new SendBacks.Entry(26, new SendBacks.Target(-5, 1L << 40, 0, true), 300);
     private static final SendBacks.Entry DEAD_LETTER =
             new SendBacks.Entry(27, new SendBacks.Target(-5, 11, 2, false), 31);
+
+    /** They are not in the note, so this sample is a whole log entry. */
+    private static final String POSITIONS = "positions";
 
     private static final ClassicMarks ALL_MARKS = ClassicMarks.NONE
             .withMovedFrom(90)
@@ -33,7 +40,7 @@ public final class ClassicNoteSamples {
             new ClassicQueue(40, 1, false, "", ClassicMarks.NONE),
             "reset",
             new ClassicQueue(40, 1, true, "10.0.0.1@one", ClassicMarks.NONE),
-            "positions",
+            POSITIONS,
             new ClassicQueue(
                     40,
                     1,
@@ -50,14 +57,29 @@ public final class ClassicNoteSamples {
 
     public static Map<String, byte[]> write() {
         Map<String, byte[]> notes = new TreeMap<>();
-        SAMPLES.forEach(
-                (name, queue) -> notes.put(name, queue.stored().metadata().getBytes(UTF_8)));
+        SAMPLES.forEach((name, queue) -> notes.put(
+                name,
+                name.equals(POSITIONS)
+                        ? entry(queue)
+                        : queue.stored().metadata().getBytes(UTF_8)));
         return notes;
+    }
+
+    private static byte[] entry(ClassicQueue queue) {
+        EntryBuilder builder = new EntryBuilder(1, 1_000, 0);
+        builder.add(new CommitOffset(4, queue.stored()));
+        ByteBuffer entry = builder.build();
+        byte[] bytes = new byte[entry.remaining()];
+        entry.get(bytes);
+        return bytes;
     }
 
     public static void verify(Map<String, byte[]> stored) {
         stored.forEach((name, note) -> {
-            ClassicQueue queue = ClassicQueue.of(new CommittedOffset(40, 1, 1, new String(note, UTF_8)));
+            ClassicQueue queue = ClassicQueue.of(
+                    name.equals(POSITIONS)
+                            ? ((CommitOffset) new EntryReader(ByteBuffer.wrap(note)).next()).committed()
+                            : new CommittedOffset(40, 1, 1, new String(note, UTF_8)));
             assertThat(queue).as(name).isEqualTo(SAMPLES.get(name));
             if (name.equals("marks")) {
                 // These are parsed only when they are used.

@@ -99,9 +99,7 @@ final class FormerOwners {
             return queue;
         }
         followers = followers.with(client.hash());
-        while (followers.clients().size() > MAX_FOLLOWERS
-                || (followers.clients().size() > 1
-                        && !queue.marks().withFollowers(followers).fit())) {
+        if (followers.clients().size() > MAX_FOLLOWERS) {
             followers = followers.withoutOldest();
         }
         return queue.with(queue.marks().withFollowers(followers));

@@ -1,6 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.broker.partition.model.group.ClassicMarks;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.state.PartitionState;
@@ -121,8 +120,7 @@ final class QueueLocks {
         }
         Map<Integer, Long> all = new HashMap<>(queue.marks().unrenewedMs());
         all.put(hash(client), ms);
-        ClassicMarks marks = queue.marks().withUnrenewed(all);
-        return marks.fit() ? queue.with(marks) : queue;
+        return queue.with(queue.marks().withUnrenewed(all));
     }
 
     /**

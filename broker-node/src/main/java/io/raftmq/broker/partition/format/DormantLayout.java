@@ -1,9 +1,11 @@
 package io.raftmq.broker.partition.format;
 
+import io.raftmq.broker.partition.model.group.ClassicPositions;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.DormantGroup;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The index of dormant groups, from feature level 4 on. Their other rows stay where they are.
@@ -25,6 +27,10 @@ public final class DormantLayout {
             return before + Math.max(0, Math.min(offset, end) - first);
         }
     }
+
+    private static final int NO_OFFSET = 0;
+    private static final int OFFSET = 1;
+    private static final int OFFSET_AND_POSITIONS = 2;
 
     private DormantLayout() {}
 
@@ -51,9 +57,13 @@ public final class DormantLayout {
                 .varint(group.subscriptionVersion())
                 .zigzag(group.position());
         CommittedOffset committed = group.committed();
-        to.u8(committed == null ? 0 : 1);
-        if (committed != null) {
-            StateValues.write(committed, to);
+        if (committed == null) {
+            to.u8(NO_OFFSET);
+        } else if (committed.positions().equals(ClassicPositions.NONE)) {
+            StateValues.write(committed, to.u8(OFFSET));
+        } else {
+            ClassicPositionsCodec.write(
+                    committed.positions(), StateValues.write(committed, to.u8(OFFSET_AND_POSITIONS)));
         }
         return to.varint(group.oldestCommitMs())
                 .varint(group.outstanding())
@@ -72,7 +82,7 @@ public final class DormantLayout {
                 RecordCodec.number(from),
                 from.varint(),
                 from.zigzag(),
-                from.u8() == 0 ? null : StateValues.readCommitted(from),
+                committed(from),
                 from.varint(),
                 from.varint(),
                 from.varint(),
@@ -82,6 +92,14 @@ public final class DormantLayout {
                 from.varint());
         from.end();
         return group;
+    }
+
+    private static @Nullable CommittedOffset committed(ByteSource from) {
+        return switch (from.varint(NO_OFFSET, OFFSET_AND_POSITIONS)) {
+            case NO_OFFSET -> null;
+            case OFFSET -> StateValues.readCommitted(from);
+            default -> StateValues.readCommitted(from).with(ClassicPositionsCodec.read(from));
+        };
     }
 
     public static byte[] value(SpaceTrim trim) {

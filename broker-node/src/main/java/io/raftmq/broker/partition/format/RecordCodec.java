@@ -51,6 +51,7 @@ public final class RecordCodec {
             return RecordType.CHANGE_VISIBILITY;
         } else if (record instanceof CommitOffset r) {
             StateValues.write(r.committed(), to.varint(r.group()));
+            ClassicPositionsCodec.write(r.committed().positions(), to);
             return RecordType.COMMIT_OFFSET;
         } else if (record instanceof OpenGroup r) {
             to.text(r.name());
@@ -156,7 +157,8 @@ public final class RecordCodec {
             case RecordType.ACK -> new Ack(number(from), ranges(from));
             case RecordType.CHANGE_VISIBILITY ->
                 new ChangeVisibility(number(from), why(from), number(from), ranges(from));
-            case RecordType.COMMIT_OFFSET -> new CommitOffset(number(from), StateValues.readCommitted(from));
+            case RecordType.COMMIT_OFFSET ->
+                new CommitOffset(number(from), StateValues.readCommitted(from).with(ClassicPositionsCodec.read(from)));
             case RecordType.DELETE_GROUP -> new DeleteGroup(number(from));
             case RecordType.EVICT_GROUP -> new PartitionRecord.EvictGroup(number(from));
             case RecordType.CUT_BATCH -> CutBatchCodec.read(from);

@@ -129,9 +129,11 @@ public final class StateValues {
     }
 
     public static byte[] committed(CommittedOffset committed, long timeMs) {
-        return write(committed, new ByteSink(32)).varint(timeMs).toArray();
+        ByteSink to = write(committed, new ByteSink(32)).varint(timeMs);
+        return ClassicPositionsCodec.write(committed.positions(), to).toArray();
     }
 
+    /** Without its positions, which are optional. */
     static ByteSink write(CommittedOffset committed, ByteSink to) {
         return to.zigzag(committed.offset())
                 .varint(committed.epoch())
@@ -143,7 +145,8 @@ public final class StateValues {
         ByteSource from = new ByteSource(value);
         CommittedOffset committed = readCommitted(from);
         // States of earlier builds do not say when: such a group counts as never idle until its offset moves.
-        into.restore(committed, from.left() > 0 ? from.varint() : Long.MAX_VALUE);
+        long timeMs = from.left() > 0 ? from.varint() : Long.MAX_VALUE;
+        into.restore(committed.with(ClassicPositionsCodec.read(from)), timeMs);
         from.end();
     }
 

@@ -349,8 +349,7 @@ public final class ReplayAfterGap {
             CommittedOffset was = r.committed();
             int group = group(r.group());
             long offset = Math.min(limited(was.offset()), Math.max(state.head.logStart(), firstOwed(group)));
-            return new PartitionRecord.CommitOffset(
-                    group, new CommittedOffset(offset, was.epoch(), was.resets(), was.metadata()));
+            return new PartitionRecord.CommitOffset(group, was.at(offset));
         } else if (record instanceof TakeoverRecord.ToLeases r) {
             return new TakeoverRecord.ToLeases(group(r.group()));
         } else if (record instanceof TakeoverRecord.ToOffsets r) {

@@ -21,9 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param broadcasters the hash codes of the ids of the broadcasting clients that have read this queue
  * @param verified hashes of the clients that have pulled from a valid position since a recent recovery
  * @param sendBacks recorded only in a cluster with a standby site
- * @param firstPulled where a group without an offset began, or {@link CommittedOffset#NONE}. This and the following need feature level 5
- * @param followers null unless there was a recent reset
- * @param unrenewedMs by a hash of its holder, for how long a lock has at least not been renewed
+ * @param positions stored beside the note, whose format is that of release 0.3.0 and gets no further marks
  */
 public record ClassicMarks(
         long movedFrom,
@@ -32,11 +30,9 @@ public record ClassicMarks(
         Set<Integer> broadcasters,
         Set<Integer> verified,
         SendBacks sendBacks,
-        long firstPulled,
-        @Nullable ResetFollowers followers,
-        Map<Integer, Long> unrenewedMs) {
-    public static final ClassicMarks NONE = new ClassicMarks(
-            0, false, Map.of(), Set.of(), Set.of(), SendBacks.NONE, CommittedOffset.NONE, null, Map.of());
+        ClassicPositions positions) {
+    public static final ClassicMarks NONE =
+            new ClassicMarks(0, false, Map.of(), Set.of(), Set.of(), SendBacks.NONE, ClassicPositions.NONE);
 
     static final String SEPARATOR = "\u0001";
 
@@ -47,7 +43,6 @@ public record ClassicMarks(
         locks = Map.copyOf(locks);
         broadcasters = Set.copyOf(broadcasters);
         verified = Set.copyOf(verified);
-        unrenewedMs = Map.copyOf(unrenewedMs);
     }
 
     static ClassicMarks parse(String text) {
@@ -60,9 +55,6 @@ public record ClassicMarks(
         Map<Long, String> locks = new HashMap<>();
         Set<Integer> broadcasters = new HashSet<>();
         Set<Integer> verified = new HashSet<>();
-        long firstPulled = CommittedOffset.NONE;
-        ResetFollowers followers = null;
-        Map<Integer, Long> unrenewedMs = new HashMap<>();
         try {
             for (String mark : text.substring(1).split(SEPARATOR, -1)) {
                 String[] value = mark.substring(1).split("=", 2);
@@ -76,17 +68,13 @@ public record ClassicMarks(
                                 new String(Base64.getDecoder().decode(value[1]), UTF_8));
                     case 'b' -> broadcasters.add(Integer.parseUnsignedInt(value[0], 16));
                     case 'v' -> verified.add(Integer.parseUnsignedInt(value[0], 16));
-                    case 'p' -> firstPulled = Long.parseLong(value[0]);
-                    case 'f' -> followers = ResetFollowers.parse(value[0]);
-                    case 'u' -> unrenewedMs.put(Integer.parseUnsignedInt(value[0], 16), Long.parseLong(value[1]));
                     default -> throw new IllegalArgumentException(mark);
                 }
             }
         } catch (IllegalArgumentException | IndexOutOfBoundsException noteOfNativeConsumer) {
             return NONE;
         }
-        return new ClassicMarks(
-                movedFrom, split, locks, broadcasters, verified, sendBacks, firstPulled, followers, unrenewedMs);
+        return new ClassicMarks(movedFrom, split, locks, broadcasters, verified, sendBacks, ClassicPositions.NONE);
     }
 
     String text() {
@@ -107,17 +95,6 @@ public record ClassicMarks(
         if (!sendBacks.text().isEmpty()) {
             text.append(SEPARATOR + "r").append(sendBacks.text());
         }
-        if (firstPulled != CommittedOffset.NONE) {
-            text.append(SEPARATOR + "p").append(firstPulled);
-        }
-        if (followers != null) {
-            text.append(SEPARATOR + "f").append(followers.text());
-        }
-        new TreeMap<>(unrenewedMs)
-                .forEach((hash, ms) -> text.append(SEPARATOR + "u")
-                        .append(Integer.toHexString(hash))
-                        .append('=')
-                        .append(ms));
         return text.toString();
     }
 
@@ -127,47 +104,58 @@ public record ClassicMarks(
     }
 
     public ClassicMarks withMovedFrom(long offset) {
-        return new ClassicMarks(
-                offset, split, locks, broadcasters, verified, sendBacks, firstPulled, followers, unrenewedMs);
+        return new ClassicMarks(offset, split, locks, broadcasters, verified, sendBacks, positions);
     }
 
     public ClassicMarks withSplit(boolean isSplit) {
-        return new ClassicMarks(
-                movedFrom, isSplit, locks, broadcasters, verified, sendBacks, firstPulled, followers, unrenewedMs);
+        return new ClassicMarks(movedFrom, isSplit, locks, broadcasters, verified, sendBacks, positions);
     }
 
     public ClassicMarks withLocks(Map<Long, String> holders) {
-        return new ClassicMarks(
-                movedFrom, split, holders, broadcasters, verified, sendBacks, firstPulled, followers, unrenewedMs);
+        return new ClassicMarks(movedFrom, split, holders, broadcasters, verified, sendBacks, positions);
     }
 
     public ClassicMarks withSendBacks(SendBacks sent) {
-        return new ClassicMarks(
-                movedFrom, split, locks, broadcasters, verified, sent, firstPulled, followers, unrenewedMs);
+        return new ClassicMarks(movedFrom, split, locks, broadcasters, verified, sent, positions);
     }
 
     public ClassicMarks withVerified(Set<Integer> clients) {
-        return new ClassicMarks(
-                movedFrom, split, locks, broadcasters, clients, sendBacks, firstPulled, followers, unrenewedMs);
+        return new ClassicMarks(movedFrom, split, locks, broadcasters, clients, sendBacks, positions);
     }
 
     public ClassicMarks withBroadcaster(String client) {
         Set<Integer> all = new HashSet<>(broadcasters);
         all.add(client.hashCode());
-        return new ClassicMarks(movedFrom, split, locks, all, verified, sendBacks, firstPulled, followers, unrenewedMs);
+        return new ClassicMarks(movedFrom, split, locks, all, verified, sendBacks, positions);
+    }
+
+    ClassicMarks with(ClassicPositions other) {
+        return other.equals(positions)
+                ? this
+                : new ClassicMarks(movedFrom, split, locks, broadcasters, verified, sendBacks, other);
     }
 
     public ClassicMarks withFirstPulled(long offset) {
-        return new ClassicMarks(
-                movedFrom, split, locks, broadcasters, verified, sendBacks, offset, followers, unrenewedMs);
+        return with(new ClassicPositions(offset, followers(), unrenewedMs()));
     }
 
     public ClassicMarks withFollowers(@Nullable ResetFollowers clients) {
-        return new ClassicMarks(
-                movedFrom, split, locks, broadcasters, verified, sendBacks, firstPulled, clients, unrenewedMs);
+        return with(new ClassicPositions(firstPulled(), clients, unrenewedMs()));
     }
 
     public ClassicMarks withUnrenewed(Map<Integer, Long> ms) {
-        return new ClassicMarks(movedFrom, split, locks, broadcasters, verified, sendBacks, firstPulled, followers, ms);
+        return with(new ClassicPositions(firstPulled(), followers(), ms));
+    }
+
+    public long firstPulled() {
+        return positions.firstPulled();
+    }
+
+    public @Nullable ResetFollowers followers() {
+        return positions.followers();
+    }
+
+    public Map<Integer, Long> unrenewedMs() {
+        return positions.unrenewedMs();
     }
 }

@@ -26,7 +26,10 @@ public record ClassicQueue(long offset, long resets, boolean resetPending, Strin
                 stored.resets(),
                 stored.resets() > 0 && !(classic && note.startsWith(CURRENT)),
                 note.substring(end + 1),
-                classic ? ClassicMarks.parse(note.substring(CURRENT.length(), end)) : ClassicMarks.NONE);
+                classic
+                        ? ClassicMarks.parse(note.substring(CURRENT.length(), end))
+                                .with(stored.positions())
+                        : ClassicMarks.NONE);
     }
 
     static String noteAfterReset(CommittedOffset stored) {
@@ -43,7 +46,11 @@ public record ClassicQueue(long offset, long resets, boolean resetPending, Strin
 
     public CommittedOffset stored() {
         return new CommittedOffset(
-                offset, EPOCH, resets, (resetPending ? PENDING : CURRENT) + marks.text() + ";" + holder);
+                offset,
+                EPOCH,
+                resets,
+                (resetPending ? PENDING : CURRENT) + marks.text() + ";" + holder,
+                marks.positions());
     }
 
     public ClassicQueue at(long newOffset) {

@@ -7,18 +7,27 @@ package io.raftmq.broker.partition.model.group;
  * @param epoch of the owner that has the partition; commits of another are refused; 0 = nobody ever had it
  * @param resets how often the offset was reset by an operator; a commit of before a reset is refused
  * @param metadata the consumer's note
+ * @param positions only with the note of a {@link ClassicQueue}
  */
-public record CommittedOffset(long offset, long epoch, long resets, String metadata) {
+public record CommittedOffset(long offset, long epoch, long resets, String metadata, ClassicPositions positions) {
     public static final long NONE = -1;
 
     /** Nothing was committed, and nobody has the partition. */
     public static final CommittedOffset NOTHING = new CommittedOffset(NONE, 0, 0, "");
 
-    public CommittedOffset at(long newOffset) {
-        return new CommittedOffset(newOffset, epoch, resets, metadata);
+    public CommittedOffset(long offset, long epoch, long resets, String metadata) {
+        this(offset, epoch, resets, metadata, ClassicPositions.NONE);
     }
 
-    /** The same, for a new owner. */
+    public CommittedOffset with(ClassicPositions other) {
+        return new CommittedOffset(offset, epoch, resets, metadata, other);
+    }
+
+    public CommittedOffset at(long newOffset) {
+        return new CommittedOffset(newOffset, epoch, resets, metadata, positions);
+    }
+
+    /** The same, for a new owner that is not a classic group. */
     public CommittedOffset ownedBy(long newEpoch) {
         return new CommittedOffset(offset, newEpoch, resets, metadata);
     }
@@ -26,11 +35,11 @@ public record CommittedOffset(long offset, long epoch, long resets, String metad
     /** As if it had been reset {@code count} times to where it is. A native consumer's note stays. */
     public CommittedOffset skippingResets(long count) {
         String note = epoch == ClassicQueue.EPOCH ? ClassicQueue.noteAfterReset(this) : metadata;
-        return new CommittedOffset(offset, epoch, resets + count, note);
+        return new CommittedOffset(offset, epoch, resets + count, note, positions);
     }
 
     /** Moved by an operator. A classic group's lock stays. */
     public CommittedOffset resetTo(long newOffset) {
-        return new CommittedOffset(newOffset, epoch, resets + 1, ClassicQueue.noteAfterReset(this));
+        return new CommittedOffset(newOffset, epoch, resets + 1, ClassicQueue.noteAfterReset(this), positions);
     }
 }

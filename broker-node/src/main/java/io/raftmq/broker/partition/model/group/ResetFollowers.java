@@ -30,22 +30,4 @@ public record ResetFollowers(long generation, long staleEnd, long sinceMs, List<
     public ResetFollowers withoutOldest() {
         return new ResetFollowers(generation, staleEnd, sinceMs, clients.subList(1, clients.size()));
     }
-
-    static ResetFollowers parse(String text) {
-        List<String> parts = List.of(text.split(",", -1));
-        return new ResetFollowers(
-                Long.parseLong(parts.get(0)),
-                Long.parseLong(parts.get(1)),
-                Long.parseLong(parts.get(2)),
-                parts.stream()
-                        .skip(3)
-                        .map(hash -> Integer.parseUnsignedInt(hash, 16))
-                        .toList());
-    }
-
-    String text() {
-        StringBuilder text = new StringBuilder(generation + "," + staleEnd + "," + sinceMs);
-        clients.forEach(hash -> text.append(',').append(Integer.toHexString(hash)));
-        return text.toString();
-    }
 }

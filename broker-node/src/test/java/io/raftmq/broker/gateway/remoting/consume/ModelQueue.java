@@ -226,6 +226,6 @@ final class ModelQueue {
     public String toString() {
         CommittedOffset stored = partition.machine.groups().committed(GROUP);
         return "[" + start() + ", " + end() + ") committed " + committed()
-                + (stored == null ? "" : " " + stored.metadata().replace('\u0001', ' '));
+                + (stored == null ? "" : " " + stored.metadata().replace('\u0001', ' ') + " " + stored.positions());
     }
 }
