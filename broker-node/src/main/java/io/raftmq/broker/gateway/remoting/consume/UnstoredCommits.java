@@ -6,6 +6,8 @@ import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.MetadataImage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,7 +65,10 @@ final class UnstoredCommits {
 
     /** A leader stores an offset before it responds to a query for it. */
     CompletableFuture<?> store(String group, long topicUid, int partition) {
-        if (!context.open().getAsBoolean()) {
+        MetadataImage image = context.node().api().image();
+        if (!context.open().getAsBoolean()
+                || image.topic(topicUid).isEmpty()
+                || !image.group(group).map(ConsumerGroup::classic).orElse(true)) {
             return CompletableFuture.completedFuture(false);
         }
         ClassicQueueRequest query = ClassicQueueRequest.newBuilder()
