@@ -12,7 +12,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.handler.flush.FlushConsolidationHandler;
 import io.raftmq.broker.api.Response;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
@@ -48,7 +47,6 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerLink {
     static final int MAX_PENDING = 1_024;
-    private static final int FLUSH_AFTER = 256;
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(2);
     /** Longer than a pause of the garbage collector, after which all is answered. */
@@ -196,7 +194,7 @@ final class PeerLink {
                         tls.guardMade(fresh.pipeline(), target.getHostString(), target.getPort());
                         fresh.pipeline()
                                 .addLast(
-                                        new FlushConsolidationHandler(FLUSH_AFTER, true),
+                                        new BatchedFlush(),
                                         new FrameEncoder(),
                                         new FrameDecoder(Frame.DEFAULT_MAX_LENGTH),
                                         new Answers());

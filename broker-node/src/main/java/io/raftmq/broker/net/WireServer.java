@@ -269,7 +269,7 @@ public final class WireServer implements AutoCloseable {
             return;
         }
         tls.guardTaken(channel.pipeline());
-        channel.pipeline().addLast(answers, frames);
+        channel.pipeline().addLast(answers, frames, new BatchedFlush());
         InetAddress address = remote.getAddress();
         ConnectionLimits.Admission admission = limits.admit(address, handler::isNode);
         if (!admission.granted()) {
