@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,7 @@ public final class LiveSettings {
     private long index;
     private volatile boolean controlsLogging;
     private volatile SettingsInForce current;
+    private volatile @Nullable ReleaseDefaults lastDefaults;
 
     public LiveSettings(BrokerConfig config) {
         this.config = config;
@@ -34,8 +36,14 @@ public final class LiveSettings {
         return current;
     }
 
+    @SuppressWarnings("ReferenceEquality") // both are immutable, and each transactional send asks
     public ReleaseDefaults defaults(MetadataImage image) {
-        return new ReleaseDefaults(config, current, image);
+        ReleaseDefaults known = lastDefaults;
+        if (known == null || known.image() != image || known.settings() != current) {
+            known = new ReleaseDefaults(config, current, image);
+            lastDefaults = known;
+        }
+        return known;
     }
 
     /** What would be in force with these overrides. */

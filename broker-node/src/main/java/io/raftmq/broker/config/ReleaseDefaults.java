@@ -15,9 +15,9 @@ import java.util.stream.Stream;
  * Decides where a {@link ChangedDefault} keeps its former value. The first of these wins: the default's own setting, the group's choice,
  * {@code defaults.release}, and the cluster's origin. Not a public API.
  */
-public record ReleaseDefaults(BrokerConfig config, SettingsInForce settings, MetadataImage image) {
-    public Release release() {
-        return settings.chosenRelease().orElseGet(() -> ClusterOrigin.of(image));
+public record ReleaseDefaults(BrokerConfig config, SettingsInForce settings, MetadataImage image, Release release) {
+    public ReleaseDefaults(BrokerConfig config, SettingsInForce settings, MetadataImage image) {
+        this(config, settings, image, settings.chosenRelease().orElseGet(() -> ClusterOrigin.of(image)));
     }
 
     public boolean keepsFormer(ChangedDefault changed, String group) {
@@ -68,7 +68,6 @@ public record ReleaseDefaults(BrokerConfig config, SettingsInForce settings, Met
     }
 
     private Stream<ChangedDefault> kept() {
-        Release release = release();
         return Stream.of(ChangedDefault.values()).filter(changed -> keepsFormer(changed, release));
     }
 }

@@ -1,7 +1,6 @@
 package io.raftmq.broker.partition.model;
 
 import io.raftmq.client.wire.BatchHeader;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +38,19 @@ public record ProducerState(
      * @param notQueued how many of its messages were not put into the queue
      */
     public static ProducerState after(@Nullable ProducerState before, long id, int epoch, Stored batch, int notQueued) {
-        List<Stored> recent = new ArrayList<>(WINDOW);
+        List<Stored> earlier = List.of();
         long unqueued = notQueued;
         if (before != null && before.epoch == epoch) {
             unqueued += before.unqueued;
-            int kept = Math.min(before.recent.size(), WINDOW - 1);
-            recent.addAll(before.recent.subList(before.recent.size() - kept, before.recent.size()));
+            earlier = before.recent;
         }
-        recent.add(batch);
-        return new ProducerState(id, epoch, batch.endSequence(), batch.storeTimeMs(), unqueued, recent);
+        int kept = Math.min(earlier.size(), WINDOW - 1);
+        Stored[] recent = new Stored[kept + 1];
+        for (int i = 0; i < kept; i++) {
+            recent[i] = earlier.get(earlier.size() - kept + i);
+        }
+        recent[kept] = batch;
+        return new ProducerState(id, epoch, batch.endSequence(), batch.storeTimeMs(), unqueued, List.of(recent));
     }
 
     /** The remembered batch that {@code batch} repeats, or null. */

@@ -5,6 +5,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.raftmq.broker.partition.model.time.Timeline;
+import io.raftmq.client.wire.proto.BatchRef;
+import io.raftmq.client.wire.proto.Lease;
+import io.raftmq.client.wire.proto.ProduceResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,8 +64,32 @@ public final class ClockTimes {
         if (timeline.isIdentity() || !(header instanceof Message message)) {
             return header;
         }
+        // The types that most messages pass through avoid reflection.
+        if (message instanceof ProduceResponse sent && sent.getKeyedCount() == 0) {
+            return (M) sent.toBuilder()
+                    .setStoreTimeMs(timeline.toClock(sent.getStoreTimeMs()))
+                    .build();
+        }
+        if (message instanceof BatchRef batch) {
+            return (M) batch.toBuilder()
+                    .setStoreTimeMs(timeline.toClock(batch.getStoreTimeMs()))
+                    .build();
+        }
+        if (message instanceof Lease lease) {
+            return (M) lease.toBuilder()
+                    .setDeadlineMs(timeline.toClock(lease.getDeadlineMs()))
+                    .build();
+        }
+        return (M) convertFields(message, timeline);
+    }
+
+    static Message convertFields(Message message, Timeline timeline) {
+        List<FieldDescriptor> fields = FIELDS.computeIfAbsent(message.getDescriptorForType(), ClockTimes::fieldsOf);
+        if (fields.isEmpty()) {
+            return message;
+        }
         Message.Builder converted = message.toBuilder();
-        for (FieldDescriptor field : FIELDS.computeIfAbsent(message.getDescriptorForType(), ClockTimes::fieldsOf)) {
+        for (FieldDescriptor field : fields) {
             if (field.isRepeated()) {
                 for (int i = 0; i < message.getRepeatedFieldCount(field); i++) {
                     converted.setRepeatedField(
@@ -75,7 +102,7 @@ public final class ClockTimes {
                         value instanceof Message nested ? convert(nested, timeline) : timeline.toClock((Long) value));
             }
         }
-        return (M) converted.build();
+        return converted.build();
     }
 
     static boolean isTime(FieldDescriptor field) {

@@ -48,12 +48,12 @@ public final class FlowControl {
     /** Whether so much may be sent to a topic; if not, the call is failed. */
     public boolean admitsSend(Call call, long topicUid, int messages, int bytes) {
         pace.sendCame();
-        return noWait(call, quotas.send(drawers(call, topicUid, null), messages, bytes));
+        return quotas.isEmpty() || noWait(call, quotas.send(drawers(call, topicUid, null), messages, bytes));
     }
 
     /** Whether anything may be received from a topic, for a group or (null) by who is in none; if not, the call is failed. */
     public boolean admitsReceive(Call call, long topicUid, @Nullable String group) {
-        return noWait(call, quotas.receive(drawers(call, topicUid, group)));
+        return quotas.isEmpty() || noWait(call, quotas.receive(drawers(call, topicUid, group)));
     }
 
     /** See {@link MetadataImage#isPaused}. */
@@ -84,7 +84,7 @@ public final class FlowControl {
 
     /** Messages were handed out, in so many bytes. On any thread. */
     public void received(Call call, long topicUid, @Nullable String group, long messages, long bytes) {
-        if (messages > 0) {
+        if (messages > 0 && !quotas.isEmpty()) {
             quotas.received(drawers(call, topicUid, group), messages, bytes);
         }
     }

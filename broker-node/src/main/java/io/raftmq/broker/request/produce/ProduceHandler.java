@@ -23,11 +23,10 @@ import io.raftmq.client.wire.proto.GatewayRetryRequest;
 import io.raftmq.client.wire.proto.KeyedResult;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
-import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
-import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** PRODUCE: checks a batch here, has its partition decide, and answers once it is committed. */
 final class ProduceHandler implements ApiHandler<ProduceRequest> {
@@ -72,7 +71,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
         }
         CheckedBatch batch;
         try {
-            CheckedBatch sent = CheckedBatch.check(call.payload().nioBuffer(), maxMessageBytes(request));
+            CheckedBatch sent = CheckedBatch.check(call.payload().nioBuffer(), maxMessageBytes(topic, request));
             CheckedBatch marked = retry
                     ? CopyBatches.marked(
                             sent, call.caller().session().principal(), request.getTopicUid(), partitions.image())
@@ -85,9 +84,9 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
         RetryRequests.requireMatch(retries, batch);
         int count = batch.header().count();
         int bytes = batch.header().totalBytes();
-        long window = config(request.getTopicUid())
-                .map(TopicConfig::dedupeWindowMs)
-                .orElse(TopicConfig.DEFAULT_DEDUPE_WINDOW_MS);
+        long window = topic == null
+                ? TopicConfig.DEFAULT_DEDUPE_WINDOW_MS
+                : topic.config().dedupeWindowMs();
         String owner = Callers.owner(call, partitions.image());
         boolean addsState =
                 batch.header().kind() == BatchKind.TIMED || batch.traits().hasDedupe();
@@ -120,8 +119,10 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
 
     private void count(PartitionCounters partition, BatchKind kind, Produced produced, int count, int bytes) {
         if (!produced.duplicate()) {
-            int repeated = (int)
-                    produced.keyed().stream().filter(Produced.Stored::repeated).count();
+            int repeated = 0;
+            for (Produced.Stored message : produced.keyed()) {
+                repeated += message.repeated() ? 1 : 0;
+            }
             counters.stored(count - repeated, bytes);
             partition.stored(kind, count - repeated, bytes);
             counters.repeated(repeated);
@@ -183,15 +184,9 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
         return false;
     }
 
-    private int maxMessageBytes(ProduceRequest request) {
-        MetadataImage image = partitions.image();
-        Topic topic = image.topic(request.getTopicUid()).orElse(null);
+    private int maxMessageBytes(@Nullable Topic topic, ProduceRequest request) {
         return topic == null
                 ? TopicConfig.DEFAULT_MAX_MESSAGE_BYTES
-                : InflatedBodies.maxMessageBytes(topic, request.getInflated(), image);
-    }
-
-    private Optional<TopicConfig> config(long topicUid) {
-        return partitions.image().topic(topicUid).map(Topic::config);
+                : InflatedBodies.maxMessageBytes(topic, request.getInflated(), partitions.image());
     }
 }

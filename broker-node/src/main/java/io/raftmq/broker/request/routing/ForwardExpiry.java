@@ -40,11 +40,8 @@ final class ForwardExpiry {
         return failure.getClockMs() != 0;
     }
 
-    ForwardRequest stamp(ForwardRequest request, long nowMs) {
-        return request.toBuilder()
-                .setSentAtMs(nowMs + offsetMs)
-                .setLifetimeMs(lifetimeMs)
-                .build();
+    ForwardRequest stamp(ForwardRequest.Builder request, long nowMs) {
+        return request.setSentAtMs(nowMs + offsetMs).setLifetimeMs(lifetimeMs).build();
     }
 
     void served(ForwardRequest request, long nowMs) {

@@ -45,20 +45,20 @@ final class Forwarder {
             return CompletableFuture.failedFuture(new CallFailedException(
                     ErrorCode.UNAUTHENTICATED, "the client is not authenticated, or its user was deleted or changed"));
         }
-        ForwardRequest header = ForwardRequest.newBuilder()
+        ForwardRequest.Builder fields = ForwardRequest.newBuilder()
                 .setApi(request.api().id())
                 .setHeader(request.header().toByteString())
                 .setClientId(caller.clientId())
                 .setAddress(caller.origin())
                 .setCreditBytes(creditBytes)
                 .setUser(user == null ? "" : user.name())
-                .setAnonymousAllowed(user == null && access.modeOf(caller.session()) != access.mode())
-                .build();
-        Duration timeout = request.timeout().plusMillis(target.waitMs());
+                .setAnonymousAllowed(user == null && access.modeOf(caller.session()) != access.mode());
         int shortLink = shortLink(target, loops);
         if (request.api() == ApiKey.PRODUCE) {
-            return forwardSend(to, shortLink, request, header);
+            return forwardSend(to, shortLink, request, fields);
         }
+        ForwardRequest header = fields.build();
+        Duration timeout = request.timeout().plusMillis(target.waitMs());
         if (target.waitMs() == 0 && creditBytes <= BudgetedRead.MAX_CREDIT) {
             return links.forward(to.host(), to.port(), shortLink, request.api(), header, request.payload(), timeout);
         }
@@ -82,7 +82,7 @@ final class Forwarder {
     }
 
     private <T extends Message> CompletableFuture<Response<T>> forwardSend(
-            Endpoint to, int link, Request<T> request, ForwardRequest header) {
+            Endpoint to, int link, Request<T> request, ForwardRequest.Builder header) {
         ForwardExpiry expiry = expiries.computeIfAbsent(to, node -> new ForwardExpiry());
         ForwardRequest stamped = expiry.stamp(header, ForwardExpiry.clockMs());
         CompletableFuture<Response<T>> sent =

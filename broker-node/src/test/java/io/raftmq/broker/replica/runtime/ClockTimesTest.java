@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.BatchRef;
+import io.raftmq.client.wire.proto.Lease;
 import io.raftmq.client.wire.proto.LedPartition;
+import io.raftmq.client.wire.proto.ProduceResponse;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -32,6 +38,22 @@ class ClockTimesTest {
                         "DescribePartitionResponse.upload_lag_ms",
                         "TraceMessageResponse.level_delays_ms",
                         "TrimPartitionResponse.retries_ms");
+    }
+
+    @Test
+    void theShortcutsConvertTheSameFieldsAsReflection() {
+        Timeline timeline = Timeline.NONE.setForward(60_000);
+        for (Message.Builder builder :
+                List.of(ProduceResponse.newBuilder(), BatchRef.newBuilder(), Lease.newBuilder())) {
+            builder.getDescriptorForType().getFields().stream()
+                    .filter(ClockTimes::isTime)
+                    .forEach(field -> builder.setField(field, 1_000L));
+            Message message = builder.build();
+
+            assertThat(ClockTimes.convert(message, timeline))
+                    .isNotEqualTo(message)
+                    .isEqualTo(ClockTimes.convertFields(message, timeline));
+        }
     }
 
     private void visit(Descriptor type) {

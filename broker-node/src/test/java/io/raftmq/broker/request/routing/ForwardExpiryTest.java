@@ -34,7 +34,7 @@ class ForwardExpiryTest {
     }
 
     private boolean forward(long eachWayMs, long skewMs) {
-        ForwardRequest request = expiry.stamp(ForwardRequest.getDefaultInstance(), now);
+        ForwardRequest request = expiry.stamp(ForwardRequest.newBuilder(), now);
         Failure refusal = ForwardExpiry.refusal(request, now + eachWayMs + skewMs);
         now += 2 * eachWayMs;
         if (refusal == null) {

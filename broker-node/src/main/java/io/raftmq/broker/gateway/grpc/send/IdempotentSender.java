@@ -54,10 +54,7 @@ final class IdempotentSender {
             return sender.send(send.with(send.partition(), key), rpc::isGivenUp, SendHandler.leaderWait(rpc));
         }
         List<Integer> own = SdkIds.partitions(send.clientId(), Objects.requireNonNull(first.uniqueId()), send.topic());
-        int partition = own.stream()
-                .filter(each -> isAvailable(send, each))
-                .findFirst()
-                .orElseGet(() -> insteadOf(send, own.get(0)));
+        int partition = firstAvailable(send, own);
         if (own.size() == 1 || !mayJustHaveGrown(send.topic())) {
             return store(rpc, send.with(partition, key), 1);
         }
@@ -83,6 +80,15 @@ final class IdempotentSender {
                                         attempt + 1)
                                 : CompletableFuture.failedFuture(thrown),
                         rpc.client().loop());
+    }
+
+    private int firstAvailable(Send send, List<Integer> own) {
+        for (int partition : own) {
+            if (isAvailable(send, partition)) {
+                return partition;
+            }
+        }
+        return insteadOf(send, own.get(0));
     }
 
     /** The next available partition, if possible with another leader: the metadata is slow to show that a node is down. */

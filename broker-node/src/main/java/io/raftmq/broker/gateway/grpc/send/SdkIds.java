@@ -31,10 +31,15 @@ final class SdkIds {
 
     /** Any other id was chosen by an application, which may repeat it. */
     static boolean isGenerated(@Nullable String id) {
-        return id != null
-                && id.length() == LENGTH
-                && id.startsWith("01")
-                && id.chars().allMatch(HexFormat::isHexDigit);
+        if (id == null || id.length() != LENGTH || !id.startsWith("01")) {
+            return false;
+        }
+        for (int i = 0; i < LENGTH; i++) {
+            if (!HexFormat.isHexDigit(id.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The id's partition, followed by those that it had while the topic was smaller. An added partition takes only its share of ids. */

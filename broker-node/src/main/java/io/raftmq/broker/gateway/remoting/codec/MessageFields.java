@@ -123,6 +123,10 @@ public final class MessageFields {
         if (text == null) {
             return List.of();
         }
+        if (!text.isEmpty() && text.indexOf(' ') < 0) {
+            properties.remove(KEYS);
+            return List.of(text);
+        }
         List<String> keys = Arrays.stream(text.split(" ", -1))
                 .filter(key -> !key.isEmpty())
                 .distinct()

@@ -22,11 +22,16 @@ public final class Bodies {
     public void pin(BodyId id, int length, long times) {
         Body body = store.body(id, mayHaveMoved(id));
         if (body == null) {
-            totals.body(length);
-            store.put(null, new Body(id, id.raftIndex(), id.position(), length, times, -1));
+            pinNew(id, length, times);
         } else {
             store.put(body, body.pinned(times));
         }
+    }
+
+    /** As {@link #pin}, without a lookup, for a batch that has no body yet. */
+    void pinNew(BodyId id, int length, long times) {
+        totals.body(length);
+        store.put(null, new Body(id, id.raftIndex(), id.position(), length, times, -1));
     }
 
     /** Takes pins back; the batch goes with the last one unless the queue, which begins at {@code logStart}, needs it. */

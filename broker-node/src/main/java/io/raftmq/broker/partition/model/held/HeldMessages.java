@@ -80,7 +80,7 @@ public final class HeldMessages {
             long clockMs) {
         long first = totals.nextId();
         String owner = nextOwner();
-        bodies.pin(body, length, batch.count());
+        bodies.pinNew(body, length, batch.count());
         Deque<BatchIndex.Entry> hashes = new ArrayDeque<>(index.hashes());
         int slot = 0;
         while (slot < batch.count()) {

@@ -4,6 +4,7 @@ import io.raftmq.broker.partition.model.time.TimerTerms;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.BatchTraits;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -93,10 +94,13 @@ public record HeldRun(
 
     /** The hashes of {@code many} messages from a slot on, counted from there. */
     private static List<BatchIndex.Entry> part(List<BatchIndex.Entry> hashes, int from, int many) {
-        return hashes.stream()
-                .filter(entry -> entry.slot() >= from && entry.slot() < from + many)
-                .map(entry -> new BatchIndex.Entry(entry.slot() - from, entry.hash()))
-                .toList();
+        List<BatchIndex.Entry> part = new ArrayList<>();
+        for (BatchIndex.Entry entry : hashes) {
+            if (entry.slot() >= from && entry.slot() < from + many) {
+                part.add(new BatchIndex.Entry(entry.slot() - from, entry.hash()));
+            }
+        }
+        return part;
     }
 
     /** What its messages count of the batch's bytes. */

@@ -122,7 +122,12 @@ public final class AppliedTransactions implements Transactions {
 
     /** How many of a producer group are open. */
     public int sizeOf(String group) {
-        return queues(group, owner -> true).mapToInt(TreeSet::size).sum();
+        int size = 0;
+        for (TreeSet<OpenTransaction> ofOwner :
+                byGroupAndOwner.getOrDefault(group, Map.of()).values()) {
+            size += ofOwner.size();
+        }
+        return size;
     }
 
     /** Long.MAX_VALUE if none is open. */
