@@ -36,7 +36,7 @@ histograms=$(ls "$RAFTMQ_LIB"/HdrHistogram-*.jar)
 log=${BENCH_LOG:-$PEERS_HOME/client/last-$peer}
 mkdir -p "$PEERS_HOME/client"
 # shellcheck disable=SC2086
-timeout -k 5 "${BENCH_LIMIT_S:-300}" "$JAVA" -Xms"$BENCH_HEAP" -Xmx"$BENCH_HEAP" -XX:+AlwaysPreTouch -XX:+UseG1GC -XX:-UsePerfData $OPENS \
+timeout -k 5 "${BENCH_LIMIT_S:-300}" "$JAVA" ${BENCH_JVM:--Xms$BENCH_HEAP -Xmx$BENCH_HEAP -XX:+AlwaysPreTouch -XX:+UseG1GC} -XX:-UsePerfData $OPENS \
   -Duser.home="$PEERS_HOME/client" -Drocketmq.client.logRoot="$PEERS_HOME/client/logs" \
   -Dorg.slf4j.simpleLogger.defaultLogLevel=error -Dslf4j.internal.verbosity=ERROR \
   -cp "$PEERS_HOME/classes/core:$PEERS_HOME/classes/$driver:$jars/*:$histograms$also" $main \

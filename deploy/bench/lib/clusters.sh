@@ -34,10 +34,34 @@ stop_sites() {
   rm -rf "${PEERS_HOME:?}/sites"
 }
 
+# Prints the JVM flags that deploy/cluster gives a node, one on each line, without those that a later one overrides.
+node_jvm_flags() {
+  local flag JVM
+  jvm_command local
+  for flag in "${JVM[@]:1:${#JVM[@]}-3}"; do
+    if [[ $flag == @* ]]; then grep '^-' "${flag#@}"; else echo "$flag"; fi
+  done | tac | awk -F= '!seen[/^-Xm/ ? substr($0, 1, 4) : /^-XX/ ? $1 : $0]++' | tac
+}
+
+# The peers get the same flags, except a young generation that is tuned for RaftMQ: theirs is half of the heap.
+peer_jvm_flags() {
+  echo "$(node_jvm_flags | grep -vE '^-Xmn|NewSize=|NewRatio=|TenuringThreshold=|SurvivorRatio=' | paste -sd ' ') -XX:NewRatio=1"
+}
+
+use_node_flags_for_peers() {
+  BROKER_JVM=$(peer_jvm_flags)
+  export BROKER_JVM SMALL_JVM="$BROKER_JVM -Xms256m -Xmx256m"
+  grep -q '^JVM flags' "$out/settings" || {
+    echo "JVM flags of RaftMQ: $(node_jvm_flags | grep '^-X' | paste -sd ' ')"
+    echo "JVM flags of the peers: $(tr ' ' '\n' <<<"$BROKER_JVM" | grep '^-X' | paste -sd ' ')"
+  } >>"$out/settings"
+}
+
 # usage: start BROKER SUITE. Wipes what an earlier run left behind first.
 start() {
   stop "$1" >/dev/null 2>&1 || true
   started+="$1 "
+  case $1 in kafka | rocketmq*) use_node_flags_for_peers ;; esac
   case $1/$2 in
     pipe/*) ;;
     raftmq/gateway | raftmq/grpc) cluster start && find_gateways ;;
@@ -54,6 +78,12 @@ start() {
     baseline/*) baseline_cluster start ;;
     loops-*) loops_cluster "$1" start --set "node.loops=${1#loops-}" ;;
     sites/*) start_sites ;;
+    # These two are suspended between their turns, which they must not take for a failure.
+    kafka/topics)
+      KAFKA_EXTRA=$(printf '%s.ms=120000\n' broker.session.timeout controller.quorum.fetch.timeout replica.lag.time.max) \
+        logged "$BENCH_DIR/peers/kafka/start.sh" async
+      ;;
+    rocketmq-master/*) RMQ_EXTRA="haHousekeepingInterval=120000\n${RMQ_EXTRA:-}" logged "$BENCH_DIR/peers/rocketmq/start.sh" master-fsync ;;
     kafka/*) logged "$BENCH_DIR/peers/kafka/start.sh" async ;;
     rocketmq/gateway | rocketmq-sync/*) logged "$BENCH_DIR/peers/rocketmq/start.sh" controller-fsync ;;
     rocketmq/grpc) logged "$BENCH_DIR/peers/rocketmq/start.sh" controller-fsync && logged "$BENCH_DIR/peers/rocketmq/start-proxy.sh" ;;
@@ -71,7 +101,7 @@ stop() {
     sites) stop_sites ;;
     baseline) baseline_cluster wipe ;;
     loops-*) loops_cluster "$1" wipe ;;
-    *) logged "$BENCH_DIR/peers/${1%-sync}/stop.sh" wipe ;;
+    *) logged "$BENCH_DIR/peers/${1%-*}/stop.sh" wipe ;;
   esac || return
   started=${started/"$1 "/}
 }

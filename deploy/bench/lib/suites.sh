@@ -147,7 +147,7 @@ grpc() {
 # Whether the suite is for that broker.
 takes() {
   case $1-$2 in
-    *-baseline | *-rocketmq-sync) return 1 ;;
+    *-baseline | *-rocketmq-sync | *-rocketmq-master) return 1 ;;
     throughput-pipe | latency-pipe | sustained-pipe) ;;
     *-pipe | beside-rocketmq | sustained-rocketmq | partitions-rocketmq | push-kafka | backlog-kafka | backlog-rocketmq) return 1 ;;
     gateway-kafka | grpc-kafka) return 1 ;;

@@ -7,6 +7,7 @@
 # when idle, so each of its clusters has the machine alone.
 run_workloads() {
   rm -f "$out/warm-up.jsonl"
+  run_topics
   alternate baseline raftmq kafka
   alternate rocketmq
   alternate rocketmq-sync
@@ -45,6 +46,8 @@ alternate() {
 # A cluster's load generators share its warm-up time equally.
 start_and_warm_up() {
   local key warm=$((${RAFTMQ_BENCH_WARM_S:-100} / $(generators_of "$1" | wc -l)))
+  # Only a load generator that hangs reaches this.
+  local limit=$((${#rows_of[@]} * (600 + ${RAFTMQ_BENCH_WARM_S:-100} + rounds * 16 * (${turn_seconds:-2} + 20))))
   progress "$1: starting"
   if ! start "$1" workloads; then
     progress "$1 did not start; see $out/clusters.log"
@@ -52,27 +55,31 @@ start_and_warm_up() {
     return
   fi
   for key in $(generators_of "$1"); do
-    if [ "$key" = rocketmq-sync.grpc ] && ! logged "$BENCH_DIR/peers/rocketmq/start-proxy.sh"; then
-      progress "RocketMQ's proxy did not start; see $out/clusters.log"
-      continue
-    fi
+    start_proxy_for "$key" || continue
     progress "$key: warming up for $warm s"
     rm -f "$PEERS_HOME/$key.gate"
-    become_generator "$key" "$warm" &
+    BENCH_LIMIT_S=$limit become_generator "$key" workloads="${rows_of[$key]}" warmSecs="$warm" rounds="$rounds" turnSecs="${turn_seconds:-2}" &
     generators[$key]=$!
     await_gate "$key" || true
   done
 }
 
-# usage: become_generator CLUSTER.CLIENT WARM_UP_SECONDS &
+start_proxy_for() {
+  if [[ $1 == rocketmq*.grpc ]] && ! logged "$BENCH_DIR/peers/rocketmq/start-proxy.sh"; then
+    progress "RocketMQ's proxy did not start; see $out/clusters.log"
+    return 1
+  fi
+}
+
+# usage: become_generator CLUSTER.CLIENT OPTION... &
 become_generator() {
   local cluster=${1%.*} target control settings=()
-  # Only a load generator that hangs reaches this.
-  local limit=$((${#rows_of[@]} * (600 + ${RAFTMQ_BENCH_WARM_S:-100} + rounds * 16 * (turn_seconds + 20))))
   if [[ $cluster == loops-* ]]; then
     RAFTMQ_BENCH_DIR=$PEERS_HOME/$cluster RAFTMQ_BENCH_BOOTSTRAP=$(bootstrap_of "$(loops_port "$cluster")")
     export RAFTMQ_BENCH_DIR RAFTMQ_BENCH_BOOTSTRAP
-    settings=("status=http://127.0.0.1:$(($(loops_port "$cluster") + 21))/status")
+    settings=("http=$(bootstrap_of $(($(loops_port "$cluster") + 20)))")
+  elif [ "$cluster" = raftmq ]; then
+    settings=("http=$(bootstrap_of $((base_port + 20)))" "script=$DEPLOY_DIR/cluster" "lib=$RAFTMQ_LIB")
   fi
   case $1 in
     kafka.own) target=kafka settings=(large=kafkaProps=batch.size:524288 single=linger=0) ;;
@@ -83,14 +90,14 @@ become_generator() {
       read -r RAFTMQ_BENCH_BOOTSTRAP control <"$PEERS_HOME/sites/addresses"
       RAFTMQ_BENCH_DIR=$PEERS_HOME/sites target=raftmq settings=("sites=$control")
       ;;
-    baseline.own) target=baseline ;;
-    *.own) target=raftmq settings+=("http=$(bootstrap_of $((base_port + 20)))") ;;
+    baseline.own) target=baseline settings=("script=$baseline_scripts/cluster" "lib=$BASELINE_LIB") ;;
+    *.own) target=raftmq ;;
     *.classic) target=gateway && find_gateways ;;
     *.grpc) target=grpc && find_gateways ;;
   esac
   # Without postSubscription, RocketMQ may refuse a new consumer's pulls until its next heartbeat, 30 s later.
-  BENCH_LIMIT_S=$limit BENCH_LOG=$out/$1 exec "$BENCH_DIR/run.sh" "$target" mode=turns peer="$cluster" workloads="${rows_of[$1]}" \
-    out="$results" warmOut="$out/warm-up.jsonl" gate="$PEERS_HOME/$1.gate" warmSecs="$2" rounds="$rounds" turnSecs="$turn_seconds" \
+  BENCH_LOG=$out/$1 exec "$BENCH_DIR/run.sh" "$target" mode=turns peer="$cluster" "${@:2}" \
+    out="$results" warmOut="$out/warm-up.jsonl" gate="$PEERS_HOME/$1.gate" \
     postSubscription=1 ${messages:+"backlog=$messages"} ${settings[@]+"${settings[@]}"}
 }
 

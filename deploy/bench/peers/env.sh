@@ -12,7 +12,9 @@
 : "${JAVA:=java}"
 HERE_PEERS="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 OPENS="--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/jdk.internal.ref=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED"
-BROKER_JVM="-server -Xms$BROKER_HEAP -Xmx$BROKER_HEAP -XX:MaxDirectMemorySize=$BROKER_DIRECT -XX:+UseG1GC -XX:-UsePerfData"
+# compare replaces these two by the flags of RaftMQ's nodes. The second is for name servers and controllers.
+: "${BROKER_JVM:=-server -Xms$BROKER_HEAP -Xmx$BROKER_HEAP -XX:MaxDirectMemorySize=$BROKER_DIRECT -XX:+UseG1GC -XX:-UsePerfData}"
+: "${SMALL_JVM:=-Xms256m -Xmx256m -XX:+UseSerialGC -XX:-UsePerfData}"
 
 # launch NAME PIDFILE LOGFILE CMD... : start in the background in its own session, remember its pid
 launch() {

@@ -41,10 +41,11 @@ final class Deliveries {
         add(Bench.number(body));
     }
 
-    synchronized void add(int number) {
+    /** Returns false for a duplicate. */
+    synchronized boolean add(int number) {
         if (seen.get(number)) {
             duplicates++;
-            return;
+            return false;
         }
         lastNanos = System.nanoTime();
         if (distinct == 0) {
@@ -52,6 +53,7 @@ final class Deliveries {
         }
         seen.set(number);
         distinct++;
+        return true;
     }
 
     /** Returns whether {@code count} distinct messages arrived in time. */

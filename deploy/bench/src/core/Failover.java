@@ -7,7 +7,7 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.atomic.*;
 
-/** Kills a partition's leader under a paced stream, then reads everything back. Options: rate=, secs=, killAt=, pidPrefix= */
+/** Kills a partition's leader under a paced stream, then reads everything back. Options: rate=, secs=, killAt=, pidPrefix=, restart=1 */
 final class Failover {
     static void run(Driver d) throws Exception {
         int parts = i("parts", 1), size = i("size", 1024), rate = i("rate", 1000), secs = i("secs", 60), killAt = i("killAt", 10);
@@ -20,9 +20,9 @@ final class Failover {
         long[] ackAt = new long[total];
         AtomicInteger nAck = new AtomicInteger(), nErr = new AtomicInteger(), done = new AtomicInteger();
         Map<String, Integer> errs = new ConcurrentHashMap<>();
-        AtomicLong killed = new AtomicLong();
+        AtomicLong killed = new AtomicLong(), slowest = new AtomicLong();
+        int node = d.leaderNode(t);
         try (Driver.Sender snd = d.sender(t, opt)) {
-            int node = d.leaderNode(t);
             long pid = pids.get(prefix + node);
             res.put("killedNode", node);
             long t0 = System.nanoTime() + 50_000_000L;
@@ -35,13 +35,15 @@ final class Failover {
             // a client that blocks in send() must not stop the clock: the calls run on their own thread pool
             ExecutorService ex = Executors.newFixedThreadPool(i("callers", 64));
             for (int n = 0; n < total; n++) {
-                Paced.waitUntil(t0 + (long) n * 1_000_000_000L / rate);
+                long due = t0 + (long) n * 1_000_000_000L / rate;
+                Paced.waitUntil(due);
                 int seq = n;
                 Driver.Ack ack = e -> {
                     long now = System.nanoTime();
                     if (e == null) {
                         synchronized (acked) { acked.set(seq); }
                         ackAt[nAck.getAndIncrement()] = now;
+                        if (killed.get() != 0) slowest.accumulateAndGet(now - Math.max(due, killed.get()), Math::max);
                     } else {
                         nErr.incrementAndGet();
                         synchronized (failed) { failed.set(seq); }
@@ -49,7 +51,12 @@ final class Failover {
                     }
                     done.incrementAndGet();
                 };
-                ex.execute(() -> { try { snd.send(payload(size, System.nanoTime(), seq), ack); } catch (Throwable e) { ack.done(e); } });
+                ex.execute(() -> {
+                    try {
+                        if (parts == 1) snd.send(payload(size, due, seq), ack);
+                        else snd.sendTo(seq % parts, payload(size, due, seq), ack);
+                    } catch (Throwable e) { ack.done(e); }
+                });
             }
             long stop = System.nanoTime() + i("drainSecs", 130) * 1_000_000_000L;
             while (done.get() < total && System.nanoTime() < stop) Thread.sleep(20);
@@ -68,6 +75,7 @@ final class Failover {
             res.put("failedSends", nErr.get());
             res.put("neverAnswered", total - done.get());
             res.put("longestGapMs", gap / 1e6);
+            res.put("slowestSendMs", slowest.get() / 1e6);
             res.put("gapStartsAfterKillMs", (gapFrom - killed.get()) / 1e6);
             if (recovered) res.put("firstAckAfterGapSinceKillMs", (firstAfter - killed.get()) / 1e6);
             // from the kill to the first moment after the gap whose next second has at least 95 % of the offered rate acknowledged
@@ -96,7 +104,7 @@ final class Failover {
             Thread.sleep(100);
             boolean every;
             synchronized (read) { BitSet m = (BitSet) acked.clone(); m.andNot(read); every = m.isEmpty(); }
-            if (System.nanoTime() - last.get() > (every ? 3_000_000_000L : 30_000_000_000L)) break;
+            if (System.nanoTime() - last.get() > (every ? i("quietMs", 3000) * 1_000_000L : 30_000_000_000L)) break;
         }
         BitSet lost = (BitSet) acked.clone();
         lost.andNot(read);
@@ -107,6 +115,10 @@ final class Failover {
         res.put("ackedThenLost", lost.cardinality());
         res.put("failedYetStored", ghost.cardinality());
         rcv.close();
+        if (opt.containsKey("restart")) {
+            d.deleteTopic(t);
+            ClusterScript.run("restart", Integer.toString(node));
+        }
     }
 
     static String cause(Throwable e) {

@@ -19,7 +19,7 @@ final class Flow {
             new SyncSends(sender, 0).send(Bench.messages(PROBES));
             SyncSends sends = new SyncSends(sender, PROBES);
             if (Bench.opt.containsKey("readBack")) {
-                Deliveries.readBack(driver, topic, PROBES + untilAcknowledged(sends, topic));
+                Deliveries.readBack(driver, topic, PROBES + untilAcknowledged(sends));
             } else {
                 untilDelivered(sends, driver, topic);
             }
@@ -28,12 +28,12 @@ final class Flow {
         driver.deleteTopic(topic);
     }
 
-    private static long untilAcknowledged(SyncSends sends, String topic) throws Exception {
-        RaftEntries entries = new RaftEntries(topic);
+    private static long untilAcknowledged(SyncSends sends) throws Exception {
+        NodeMetrics metrics = NodeMetrics.read();
         Bench.begin();
         long sent = sends.send(Bench.forSeconds(Bench.i("secs", 5)));
         Bench.res.put("msgPerS", sent / Bench.end(sent));
-        entries.record(sent);
+        metrics.recordWorkOf(sent);
         return sent;
     }
 

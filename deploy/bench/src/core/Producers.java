@@ -41,7 +41,7 @@ final class Producers {
         try {
             producers.connect(driver, topic);
             Standby.beforeSends();
-            producers.measure(topic);
+            producers.measure();
             Standby.afterSends();
         } finally {
             producers.close();
@@ -60,10 +60,10 @@ final class Producers {
         send(Bench.messages(1), Bench.histo());
     }
 
-    private void measure(String topic) throws Exception {
+    private void measure() throws Exception {
         send(Bench.forSeconds(1), Bench.histo());
         Histogram latency = Bench.histo();
-        RaftEntries entries = new RaftEntries(topic);
+        NodeMetrics metrics = NodeMetrics.read();
         Bench.begin();
         long failures = send(Bench.forSeconds(Bench.i("secs", 5)), latency);
         long acked = latency.getTotalCount();
@@ -71,7 +71,7 @@ final class Producers {
         if (acked == 0) {
             throw new IllegalStateException("no send succeeded", firstFailure.get());
         }
-        entries.record(acked);
+        metrics.recordWorkOf(acked);
         Bench.res.put("producers", count);
         Bench.res.put("acked", acked);
         Bench.res.put("errors", failures);

@@ -4,6 +4,8 @@ import java.util.List;
 
 /** The options of each row that {@link Turns} can run. lib/rows.sh says which clusters and clients run it. */
 final class Rows {
+    static final String PACED = "rate=200";
+
     private static final String PRODUCERS = "label=separate producers, one send in flight each";
     private static final String PUSH = "label=push consumption";
     private static final String CLASSIC = "label=rocketmq-client: ";
@@ -16,7 +18,26 @@ final class Rows {
         List<String> classicBacklog = List.of("mode=drain", "keyed=1", "fill=" + backlog, "warmSecs=0", "turns=3");
         // A commit that is lost is repeated by a transaction check, up to a minute later.
         List<String> transactions = List.of("mode=flow", "keyed=1", "transactional=1", "maxSecs=75");
+        List<String> spread = List.of("mode=topics"), live = Turns.with(spread, "pushGroups=1"), paced = Turns.with(live, PACED, "leadInSecs=3");
+        List<String> scaling = Turns.with(paced, "topics=50", "temporary=1", "leadInSecs=6", "secs=15", "idleSecs=15");
         return switch (row) {
+            case "spread" -> Turns.with(spread, "label=64 topics");
+            case "live" -> Turns.with(live, "label=64 topics, a push group");
+            case "live-paced" -> Turns.with(paced, "label=64 topics, a push group, 200 msg/s");
+            case "idle" -> Turns.with(live, "label=64 topics, a push group, idle", "secs=0");
+            case "hot" -> Turns.with(spread, "label=one topic", "topics=1");
+            case "hot-keyed" -> Turns.with(spread, "label=one topic, queue chosen by key", "topics=1", "byKey=1");
+            case "live-transactions" -> Turns.with(live, "label=64 topics, a push group, transactions", "transactional=1", "maxSecs=75");
+            case "three-groups" -> Turns.with(spread, "label=64 topics, three push groups", "pushGroups=3");
+            case "grpc-spread" -> Turns.with(spread, "label=gRPC client, 64 topics");
+            case "native-spread" -> Turns.with(spread, "label=native client, 64 topics");
+            case "native-live" -> Turns.with(live, "label=native client, 64 topics, a group");
+            case "native-paced" -> Turns.with(paced, "label=native client, 64 topics, a group, 200 msg/s");
+            case "few-queues" -> Turns.with(scaling, "label=50 queues, a push group, 200 msg/s", "parts=1");
+            case "many-queues" -> Turns.with(scaling, "label=5,000 queues, a push group, 200 msg/s", "parts=100");
+            case "rolling-restart" -> Turns.with(paced, "label=64 topics, a push group, 200 msg/s, rolling restart", "restart=1", "leadInSecs=10", "secs=20");
+            case "node-kill" -> List.of("mode=failover", "label=a node is killed", "parts=24", "rate=200", "settle=0", "killAt=4", "secs=6",
+                    "quietMs=200", "restart=1");
             case "bulk" -> List.of("mode=load", "label=bulk", "readBack=1");
             case "keyed" -> List.of("mode=load", "label=bulk with a tag and a key", "readBack=1", "keyed=1");
             case "both" -> List.of("mode=both", "label=producing and consuming at once");

@@ -1,13 +1,7 @@
 package peers;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -107,23 +101,11 @@ final class SyncSends {
     /** Returns how many messages were acknowledged so far. */
     long send(Bench.Length length) throws Exception {
         AtomicInteger next = new AtomicInteger();
-        List<Callable<Void>> loops = new ArrayList<>();
-        for (int i = 0; i < threads; i++) {
-            loops.add(() -> {
-                for (int n = next.getAndIncrement(); length.takes(n, System.nanoTime()); n = next.getAndIncrement()) {
-                    sendUntilAcknowledged(firstNumber + n);
-                }
-                return null;
-            });
-        }
-        ExecutorService pool = Executors.newFixedThreadPool(threads);
-        try {
-            for (Future<Void> loop : pool.invokeAll(loops)) {
-                loop.get();
+        Workers.run(threads, threads, thread -> {
+            for (int n = next.getAndIncrement(); length.takes(n, System.nanoTime()); n = next.getAndIncrement()) {
+                sendUntilAcknowledged(firstNumber + n);
             }
-        } finally {
-            pool.shutdownNow();
-        }
+        });
         return latency.getTotalCount();
     }
 

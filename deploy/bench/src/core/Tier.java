@@ -1,10 +1,5 @@
 package peers;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
@@ -16,8 +11,6 @@ final class Tier {
 
     /** Logs are cut in rounds, a second apart. */
     private static final long SETTLE_MS = 3_000;
-
-    private static final int TIMEOUT_MS = 30_000;
 
     private Tier() {}
 
@@ -41,14 +34,14 @@ final class Tier {
             awaitZero("local bytes", () -> Arrays.stream(driver.tierBytes(topic, "localBytes")).sum());
         }
         Thread.sleep(SETTLE_MS);
-        double before = storeReadBytes();
+        NodeMetrics before = NodeMetrics.read();
         Deliveries deliveries = new Deliveries();
         Bench.begin();
         try (Driver.Receiver receiver = driver.receiver(topic, Bench.opt, deliveries::add)) {
             deliveries.require(stored);
             Bench.res.put("msgPerS", stored / Bench.end(stored));
         }
-        double fromStore = (storeReadBytes() - before) / stored / size;
+        double fromStore = NodeMetrics.read().growthSince(before, "raftmq_tier_read_bytes_total") / stored / size;
         Bench.res.put("storeReadRatio", fromStore);
         driver.deleteTopic(topic);
         if (isOn() && fromStore < 1) {
@@ -63,20 +56,5 @@ final class Tier {
                 throw new IllegalStateException("timed out with " + left + " " + what);
             }
         }
-    }
-
-    private static double storeReadBytes() throws IOException {
-        double bytes = 0;
-        for (String node : Bench.opt.get("http").split(",")) {
-            URLConnection connection = URI.create("http://" + node + "/metrics").toURL().openConnection();
-            connection.setReadTimeout(TIMEOUT_MS);
-            try (InputStream metrics = connection.getInputStream()) {
-                bytes += new String(metrics.readAllBytes(), StandardCharsets.UTF_8).lines()
-                        .filter(line -> line.startsWith("raftmq_tier_read_bytes_total"))
-                        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                        .sum();
-            }
-        }
-        return bytes;
     }
 }

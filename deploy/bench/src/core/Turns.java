@@ -17,6 +17,7 @@ import java.util.Map;
  * Options: workloads= (see {@link Rows}), backlog=, warmSecs=, warmOut=FILE, rounds=, turnSecs=; large=KEY=VALUE (the client option for
  * large batches: bulk workloads run again with it, as PEER-large); single=KEY=VALUE (the client option for sends that
  * must not wait for a batch); gate=FILE (created before each round and after the last; the run pauses until it is deleted).
+ * With next=FILE the caller chooses the turns: the run pauses at the gate before each, and then reads "ROW ROUND SECONDS" from that file.
  */
 final class Turns {
     private static final List<String> BULK = List.of("bulk", "keyed", "both");
@@ -31,7 +32,28 @@ final class Turns {
 
     /** Returns 1 if a recorded turn failed, else 0. Bench's options must be those of {@code words}. */
     static int run(List<String> words) throws Exception {
-        return new Turns().rotate(words, plan(words));
+        return Bench.opt.containsKey("next") ? new Turns().follow(words) : new Turns().rotate(words, plan(words));
+    }
+
+    /** Runs until the process is ended. */
+    private int follow(List<String> words) throws Exception {
+        String gate = Bench.opt.get("gate"), warmOut = "out=" + Bench.s("warmOut", "/dev/null");
+        Path next = Path.of(Bench.opt.get("next"));
+        List<String> common = Bench.opt.containsKey("single") ? with(words, Bench.opt.get("single")) : words;
+        while (true) {
+            waitAt(gate);
+            String[] order = Files.readString(next).strip().split(" ");
+            List<String> turn = with(common, "secs=" + order[2]);
+            turn.addAll(Rows.options(order[0]));
+            if (order[1].equals("0")) {
+                turn.addAll(List.of(warmOut, "leadInSecs=0"));
+                if (turn.contains(Rows.PACED)) {
+                    // The JIT counts calls. Two threads take the same code paths as a paced stream, and far more often.
+                    turn.addAll(List.of("rate=0", "threads=2"));
+                }
+            }
+            take(turn, "round=" + order[1]);
+        }
     }
 
     private int rotate(List<String> words, List<List<String>> turns) throws Exception {
@@ -104,7 +126,7 @@ final class Turns {
         }
         Path gate = Files.createFile(Path.of(file));
         while (Files.exists(gate)) {
-            Thread.sleep(200);
+            Thread.sleep(100);
         }
     }
 }

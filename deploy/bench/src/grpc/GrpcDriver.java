@@ -129,6 +129,20 @@ public final class GrpcDriver implements Driver {
         };
     }
 
+    @Override
+    public TopicsSender sender(List<String> topics, Map<String, String> opt) throws ClientException {
+        // Without setTopics, a route that times out on a cold cluster fails only one send, which is repeated.
+        Producer producer = PROVIDER.newProducerBuilder().setClientConfiguration(configuration).build();
+        return new TopicsSender(
+                (topic, queue, body) -> {
+                    if (queue != ANY_QUEUE) {
+                        throw new UnsupportedOperationException("the gRPC client cannot choose a queue");
+                    }
+                    producer.send(PROVIDER.newMessageBuilder().setTopic(topic).setTag(Keys.TAG).setBody(body).build());
+                },
+                () -> closeClient(producer));
+    }
+
     private Sender transactional(Producer producer, String topic) {
         return new BlockingSender(
                 payload -> {

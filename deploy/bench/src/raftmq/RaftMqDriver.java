@@ -3,6 +3,7 @@ package peers;
 import io.raftmq.client.Admin;
 import io.raftmq.client.Compression;
 import io.raftmq.client.ConsumeResult;
+import io.raftmq.client.Filter;
 import io.raftmq.client.IdempotentOptions;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageListener;
@@ -53,7 +54,9 @@ public final class RaftMqDriver implements Driver {
 
     @Override
     public void createTopic(String topic, int partitions) throws Exception {
-        admin.createTopic(topic, partitions, TopicSettings.defaults().withReplicationFactor(3));
+        if (admin.describeTopic(topic).isEmpty()) {
+            admin.createTopic(topic, partitions, TopicSettings.defaults().withReplicationFactor(3));
+        }
         long end = System.nanoTime() + createSeconds * 1_000_000_000L;
         while (System.nanoTime() < end) {
             TopicDescription now = admin.describeTopic(topic).orElse(null);
@@ -162,6 +165,29 @@ public final class RaftMqDriver implements Driver {
         };
     }
 
+    @Override
+    public TopicsSender sender(List<String> topics, Map<String, String> options) {
+        RaftMqClient connected = RaftMqClient.connect(bootstrap);
+        Producer producer = connected.producer(ProducerOptions.builder().build());
+        return new TopicsSender(
+                (topic, queue, body) -> {
+                    Message.Builder message = Message.builder(topic).tag(Keys.TAG).body(body);
+                    producer.send((queue == ANY_QUEUE ? message : message.partition(queue)).build());
+                },
+                () -> {
+                    producer.close();
+                    connected.close();
+                });
+    }
+
+    @Override
+    public Receiver subscribe(List<String> topics, Map<String, String> options, Sink sink) {
+        // Like a Kafka group, a queue-bound one commits offsets instead of acknowledging each message.
+        PushConsumerOptions.Builder chosen = PushConsumerOptions.builder(options.get("group")).mode(PushMode.QUEUE_BOUND).startFrom(StartFrom.earliest());
+        topics.forEach(topic -> chosen.subscribe(topic, Filter.tags(Keys.TAG)));
+        return push(chosen.build(), options.get("group"), options, sink);
+    }
+
     private Sender transactional(String topic, Function<byte[], Message> messages) {
         TransactionProducer producer = client.transactionProducer(
                 TransactionProducerOptions.builder("p" + topic).topic(topic).build(), check -> TransactionDecision.COMMIT);
@@ -193,7 +219,7 @@ public final class RaftMqDriver implements Driver {
     public Receiver receiver(String topic, Map<String, String> options, Sink sink) {
         String group = options.getOrDefault("group", "bench-" + System.nanoTime());
         return options.getOrDefault("consumer", "pull").equals("push")
-                ? push(topic, group, options, sink)
+                ? push(pushOptions(topic, group, options), group, options, sink)
                 : pull(topic, group, options.getOrDefault("from", "beginning").equals("end"), sink);
     }
 
@@ -219,13 +245,13 @@ public final class RaftMqDriver implements Driver {
                 : chosen;
     }
 
-    private Receiver push(String topic, String group, Map<String, String> options, Sink sink) {
+    private Receiver push(PushConsumerOptions chosen, String group, Map<String, String> options, Sink sink) {
         MessageListener listener = message -> {
             sink.on(message.body());
             return ConsumeResult.SUCCESS;
         };
         PushConsumer consumer = client.pushConsumer(
-                pushOptions(topic, group, options),
+                chosen,
                 options.containsKey("idempotent") ? client.claims().idempotent(claimOptions(group, options), listener) : listener);
         consumer.start();
         return new Receiver() {

@@ -38,6 +38,7 @@ final class Goals {
     /** A row for each goal, with the cells of {@link #HEAD}. */
     static List<List<String>> judge(List<JsonNode> runs) {
         Goals goals = new Goals(runs);
+        goals.manyTopics();
         goals.rocketMqClients();
         goals.producers();
         goals.consumers();
@@ -48,6 +49,7 @@ final class Goals {
         goals.latency("5,000");
         goals.reading();
         goals.atMost(1000, "leader killed: longest gap, ms", new Workload("leader killed at 1,000 a second").ours("longestGapMs"));
+        goals.atMost(1.1, "a node is killed: slowest send against the baseline's", Workload.NODE_KILL.overLeastOf(BASELINE, "slowestSendMs"));
         goals.partitions();
         goals.backlog();
         goals.gateway();
@@ -83,6 +85,25 @@ final class Goals {
                 + (run.has("incomplete") ? run.path("count").asLong() - run.path("incomplete").asLong() : 0);
     }
 
+    private void manyTopics() {
+        for (TopicFigure figure : TopicFigure.ALL) {
+            if (figure.goal() > 0) {
+                int samples = figure.workload().equals(Workload.IDLE) ? 1 : rounds.size();
+                row(figure.title() + ", advantage over RocketMQ", true, figure.goal(), figure.ratio(), samples);
+            }
+        }
+        atMost(1.05, Workload.LIVE.label() + ": Raft entries per message", Workload.LIVE.ours("entriesPerMsg"));
+        atMost(0.15, Workload.LIVE.label() + ": heartbeats per message", Workload.LIVE.ours("heartbeatsPerMsg"));
+        atMost(0.7, Workload.LIVE.label() + ": fsyncs per message", Workload.LIVE.ours("fsyncsPerMsg"));
+        row("5,000 queues: CPU per message beyond idle against that of 50", false, 2, beyondIdle(Workload.MANY_QUEUES).over(beyondIdle(Workload.FEW_QUEUES)), 1);
+    }
+
+    /** NaN unless it is positive: an idle window that was disturbed must not reach the goal. */
+    private static Reading beyondIdle(Workload workload) {
+        Reading micros = workload.ours("beyondIdleUsPerMsg");
+        return round -> micros.applyAsDouble(round) > 0 ? micros.applyAsDouble(round) : Double.NaN;
+    }
+
     private void rocketMqClients() {
         againstSyncFlush(1.5, Workload.CLASSIC_SENDS);
         againstSyncFlush(1.5, Workload.CLASSIC_TRANSACTIONS);
@@ -108,7 +129,7 @@ final class Goals {
         atLeast(0.9, "bulk: rate against the baseline's (no loss, allowing 10 % for noise)", Workload.BULK.overMostOf(BASELINE, RATE));
         for (Workload batching : List.of(Workload.ENTRIES, Workload.CLASSIC_ENTRIES)) {
             atLeast(0.8, batching.label() + ", messages per Raft entry with 16 event loops against one",
-                    batching.of("loops-16", "msgPerEntry").over(batching.of("loops-1", "msgPerEntry")));
+                    batching.of("loops-1", "entriesPerMsg").over(batching.of("loops-16", "entriesPerMsg")));
         }
     }
 
@@ -210,19 +231,19 @@ final class Goals {
     }
 
     private void atLeast(double bound, String what, Reading reading) {
-        row(what, true, bound, reading);
+        row(what, true, bound, reading, rounds.size());
     }
 
     private void atMost(double bound, String what, Reading reading) {
-        row(what, false, bound, reading);
+        row(what, false, bound, reading, rounds.size());
     }
 
-    private void row(String what, boolean moreIsBetter, double bound, Reading reading) {
+    private void row(String what, boolean moreIsBetter, double bound, Reading reading, int samples) {
         Spread measured = reading.across(rounds);
         if (!measured.values().isEmpty()) {
             boolean reached = moreIsBetter ? measured.median() >= bound : measured.median() <= bound;
             String goal = (moreIsBetter ? "at least " : "at most ") + Spread.number(bound);
-            rows.add(List.of(what, goal, measured.text(), measured.values().size() < rounds.size() ? NOT_JUDGED : verdict(reached)));
+            rows.add(List.of(what, goal, measured.text(), measured.values().size() < samples ? NOT_JUDGED : verdict(reached)));
         }
     }
 

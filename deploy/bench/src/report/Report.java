@@ -20,7 +20,13 @@ public final class Report {
             new Figure("sentPerS", "sends a second", true),
             new Figure("lastDeliveryS", "from the first send to the last delivery, s", false),
             new Figure("firstPassPerS", "first deliveries a second", true),
-            new Figure("msgPerEntry", "messages per Raft entry", true),
+            new Figure("entriesPerMsg", "Raft entries per message", false),
+            new Figure("heartbeatsPerMsg", "Raft heartbeats per message, on all nodes", false),
+            new Figure("fsyncsPerMsg", "fsyncs per message, on all nodes", false),
+            new Figure("cpuUsPerMsg", "server CPU per message without the JIT, microseconds", false),
+            new Figure("beyondIdleUsPerMsg", "... beyond idle", false),
+            new Figure("idleCores", "idle servers without the JIT, cores", false),
+            new Figure("slowestSendMs", "slowest send after the kill, ms", false),
             new Figure("storeReadRatio", "bytes read from the object store per byte of the bodies", false),
             new Figure("standbyLagMs", "the standby's lag when the sends end, ms", false),
             new Figure("standbyLagMB", "... in MB", false),
@@ -87,6 +93,7 @@ public final class Report {
             "sites", "RaftMQ with three active nodes and a standby node, all behind relays; acknowledged after an fsync on two active nodes",
             "baseline", "another build of RaftMQ, with its own client",
             "rocketmq-sync", "controller mode with SYNC_FLUSH: acknowledged after an fsync on the master and an append on one slave",
+            "rocketmq-master", "a SYNC_MASTER with two slaves and SYNC_FLUSH, without failover: acknowledged after an fsync on the master and an append on one slave",
             "pipe", "no broker: bytes written round and round in three files (where all are kept: appended), acknowledged when synced on a majority; what the machine allows",
             "raftmq", "acknowledged when synced on the disks of a majority (2 of 3)",
             "kafka", "acknowledged when in the page cache of all in-sync replicas (acks=all, its default flushing)",
@@ -156,6 +163,7 @@ public final class Report {
 
     private List<Table> summary() {
         List<Table> tables = new ArrayList<>(List.of(new Table("Goals", Goals.HEAD, Goals.judge(all))));
+        tables.addAll(TopicFigure.tables(all));
         tables.addAll(Standings.tables(all));
         return tables;
     }
@@ -185,7 +193,7 @@ public final class Report {
 
     private String foot(String settings, String begin, String end) {
         StringBuilder text = new StringBuilder(begin + "smallest / median / largest of all rounds" + end);
-        List<String> ran = List.of("pipe", "raftmq", "baseline", "kafka", "rocketmq", "rocketmq-sync").stream()
+        List<String> ran = List.of("pipe", "raftmq", "baseline", "kafka", "rocketmq", "rocketmq-sync", "rocketmq-master").stream()
                 .filter(peer -> runs.entrySet().stream()
                         .anyMatch(run -> !run.getKey().startsWith(Goals.GATEWAY)
                                 && !run.getKey().startsWith(Goals.GRPC)

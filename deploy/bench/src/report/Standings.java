@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 final class Standings {
     static final List<String> METHOD = List.of(
             "-large: the same cluster, with client batches of about 500 KiB as RaftMQ's (Kafka's default: 16 KiB; RocketMQ's: 32 messages)",
-            "each RocketMQ cluster runs alone, so ratios against RocketMQ compare measurements taken minutes apart");
+            "each RocketMQ cluster in controller mode runs alone, so ratios against it compare measurements taken minutes apart");
 
     private static final String RATE = "msgPerS";
     private static final List<Workload> WORKLOADS = Workload.SUMMARY;

@@ -42,6 +42,22 @@ record Workload(String label) {
     static final Workload CLASSIC_RETRIES = new Workload(Goals.GATEWAY + "consumption with 10 % retries");
     static final Workload GRPC_TRANSACTIONS = new Workload(Goals.GRPC + "transactions");
     static final Workload GRPC_PUSH = new Workload(Goals.GRPC + "push consumption with a listener of 10 ms");
+    static final Workload NODE_KILL = new Workload("a node is killed");
+    static final Workload SPREAD = new Workload("64 topics");
+    static final Workload LIVE = new Workload("64 topics, a push group");
+    static final Workload LIVE_PACED = new Workload("64 topics, a push group, 200 msg/s");
+    static final Workload IDLE = new Workload("64 topics, a push group, idle");
+    static final Workload HOT = new Workload("one topic");
+    static final Workload HOT_KEYED = new Workload("one topic, queue chosen by key");
+    static final Workload LIVE_TRANSACTIONS = new Workload("64 topics, a push group, transactions");
+    static final Workload THREE_GROUPS = new Workload("64 topics, three push groups");
+    static final Workload GRPC_SPREAD = new Workload("gRPC client, 64 topics");
+    static final Workload NATIVE_SPREAD = new Workload("native client, 64 topics");
+    static final Workload NATIVE_LIVE = new Workload("native client, 64 topics, a group");
+    static final Workload NATIVE_PACED = new Workload("native client, 64 topics, a group, 200 msg/s");
+    static final Workload FEW_QUEUES = new Workload("50 queues, a push group, 200 msg/s");
+    static final Workload MANY_QUEUES = new Workload("5,000 queues, a push group, 200 msg/s");
+    static final Workload ROLLING_RESTART = new Workload("64 topics, a push group, 200 msg/s, rolling restart");
 
     /** The rows of the summary, in order. */
     static final List<Workload> SUMMARY = List.of(

@@ -1,6 +1,7 @@
 package peers;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -41,6 +42,19 @@ public final class FaultyDriver implements Driver {
     @Override
     public Receiver receiver(String topic, Map<String, String> options, Sink sink) {
         this.sink = sink;
+        return () -> {};
+    }
+
+    @Override
+    public TopicsSender sender(List<String> topics, Map<String, String> options) {
+        return new TopicsSender((topic, queue, payload) -> sender(topic, options).sendAndWait(payload), () -> {});
+    }
+
+    /** Also delivers a message of an earlier turn that has the lost one's number. */
+    @Override
+    public Receiver subscribe(List<String> topics, Map<String, String> options, Sink group) {
+        group.on(Bench.payload(64, 0, Long.parseLong(faults.getOrDefault("lose", "0"))));
+        sink = group;
         return () -> {};
     }
 

@@ -83,7 +83,11 @@ class CompareScriptTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"blk, has no row blk", "classic, none of the selected brokers runs classic"})
+    @CsvSource({
+        "blk, has no row blk",
+        "classic, none of the selected brokers runs classic",
+        "live, none of the selected brokers runs live"
+    })
     void aRowThatCannotRunIsRefusedBeforeAnythingStarts(String row, String message) throws Exception {
         Script run = Script.run(Map.of(), "bench/compare", "--brokers", "kafka", "--rows", "bulk," + row);
         assertThat(run.exitCode()).as(run.output()).isEqualTo(2);

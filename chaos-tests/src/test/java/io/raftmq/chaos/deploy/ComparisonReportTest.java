@@ -134,8 +134,8 @@ class ComparisonReportTest {
         result("raftmq", 1, "separate producers, one send in flight each, with time slices", "\"msgPerS\":45");
         result("raftmq", 1, "rocketmq-client: transactions", "\"msgPerS\":20");
         result("rocketmq-sync", 1, "rocketmq-client: transactions", "\"msgPerS\":10");
-        result("loops-1", 1, "batching of separate producers", "\"msgPerEntry\":4");
-        result("loops-16", 1, "batching of separate producers", "\"msgPerEntry\":2");
+        result("loops-1", 1, "batching of separate producers", "\"entriesPerMsg\":0.25");
+        result("loops-16", 1, "batching of separate producers", "\"entriesPerMsg\":0.5");
         String report = report(0);
         assertThat(report)
                 .contains(
@@ -154,6 +154,33 @@ class ComparisonReportTest {
                         .skip(4)
                         .takeWhile(line -> !line.isEmpty()))
                 .containsExactly("| bulk | messages a second | kafka-large | 200 | 100 |");
+    }
+
+    @Test
+    void withManyTopicsARatioAboveOneFavorsRaftMqAndRowsThatRunOnceAreJudged() throws Exception {
+        for (int round = 1; round <= 2; round++) {
+            result("raftmq", round, "64 topics, a push group", "\"msgPerS\":80,\"entriesPerMsg\":1.4");
+            result("rocketmq-master", round, "64 topics, a push group", "\"msgPerS\":100");
+            result("raftmq", round, "64 topics, a push group, 200 msg/s", "\"e2eP99ms\":40");
+            result("rocketmq-master", round, "64 topics, a push group, 200 msg/s", "\"e2eP99ms\":10");
+            result("raftmq", round, "a node is killed", "\"slowestSendMs\":300");
+            result("baseline", round, "a node is killed", "\"slowestSendMs\":200");
+        }
+        result("raftmq", 2, "64 topics, a push group, idle", "\"idleCores\":0.1");
+        result("rocketmq-master", 2, "64 topics, a push group, idle", "\"idleCores\":0.3");
+        result("raftmq", 2, "50 queues, a push group, 200 msg/s", "\"beyondIdleUsPerMsg\":1000");
+        result("raftmq", 2, "5,000 queues, a push group, 200 msg/s", "\"beyondIdleUsPerMsg\":2500");
+
+        assertThat(report(0))
+                .contains(
+                        "msg/s, advantage over RocketMQ | at least 0.75 | 0.80 / **0.80** / 0.80 | reached |",
+                        "p99, ms, advantage over RocketMQ | at least 0.70 | 0.25 / **0.25** / 0.25 | **missed** |",
+                        "cores, advantage over RocketMQ | at least 2.00 | 3.00 | reached |",
+                        "entries per message | at most 1.05 | 1.40 / **1.40** / 1.40 | **missed** |",
+                        "against that of 50 | at most 2.00 | 2.50 | **missed** |",
+                        "the baseline's | at most 1.10 | 1.50 / **1.50** / 1.50 | **missed** |",
+                        "idle: cores | 0.10 | rocketmq-master | 0.30 | 3.00 |",
+                        "without failover");
     }
 
     @Test

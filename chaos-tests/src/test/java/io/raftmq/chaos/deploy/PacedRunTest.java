@@ -49,6 +49,16 @@ class PacedRunTest {
                         "\"neverReceived\":1,");
     }
 
+    @Test
+    void withManyTopicsNeitherADuplicateNorAnOldMessageHidesALostOne() throws Exception {
+        // Messages 0 to 3 probe the queues; 4 and 5 are the first of the measured sender.
+        String command = "peers.Bench peers.FaultyDriver mode=topics topics=2 parts=2 pushGroups=1"
+                + " rate=100 leadInSecs=0 secs=1 maxSecs=0 lose=4 repeat=5";
+        Script run = new BenchBuild(classes).run(command.split(" "));
+        assertThat(run.exitCode()).as(run.output()).isOne();
+        assertThat(run.output()).containsPattern(": 1 of \\d+ messages were not delivered");
+    }
+
     private static String figures(String options) throws Exception {
         Script run = new BenchBuild(classes).run((HUNDRED_MESSAGES + options).split(" "));
         assertThat(run.exitCode()).as(run.output()).isZero();
