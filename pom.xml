@@ -560,7 +560,6 @@
                 <palantirJavaFormat>
                   <version>${palantir.version}</version>
                 </palantirJavaFormat>
-                <removeUnusedImports />
               </java>
             </configuration>
             <executions>
