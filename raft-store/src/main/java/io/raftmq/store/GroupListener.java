@@ -21,6 +21,14 @@ public interface GroupListener {
      */
     default void afterApplied(Runnable task) {}
 
+    /**
+     * Whether followers may learn of a quiet group's last commit after 1.2 s instead of 0.4 s while many groups are active, which saves
+     * CPU. Asked once, when the replica starts.
+     */
+    default boolean toleratesLateCommits() {
+        return false;
+    }
+
     /** This node is now the leader in {@code term}; all previously committed entries have been delivered. */
     void onLeaderStart(long term);
 

@@ -54,6 +54,7 @@ public final class GroupHost implements AutoCloseable {
     private final StateChecks stateChecks;
     private final Map<GroupId, HostedGroup> groups = new ConcurrentHashMap<>();
     private final ActiveGroups<HostedGroup> active = new ActiveGroups<>(HostedGroup::hasWork);
+    private final ActiveGroups<HostedGroup> appending = new ActiveGroups<>(HostedGroup::needsSample);
     /** Held while a group is started or erased, so that neither meets the other half done. */
     private final Set<GroupId> busy = ConcurrentHashMap.newKeySet();
 
@@ -71,7 +72,8 @@ public final class GroupHost implements AutoCloseable {
                 resources.options().state().flushInterval(),
                 resources.state(),
                 groups.values(),
-                active);
+                active,
+                appending);
     }
 
     /** See {@link io.raftmq.store.raft.RaftStore#open}. */
@@ -362,7 +364,8 @@ public final class GroupHost implements AutoCloseable {
                     resources.state().group(id), mark, resources.commitLog().group(id));
             if (damage.isEmpty()) {
                 try {
-                    return new RunningGroup(resources, options, listener, mark, this::admits, active, onStop);
+                    return new RunningGroup(
+                            resources, options, listener, mark, this::admits, active, appending, onStop);
                 } catch (DamagedEntryException | IllegalArgumentException e) {
                     corrupt = Corruption.caused(e);
                     damage = Optional.of(String.valueOf(e.getMessage()));

@@ -16,6 +16,14 @@ interface HostedGroup extends RaftGroup {
         return false;
     }
 
+    /** Observes the log's progress; called about once a second while {@link #needsSample}. */
+    default void sample() {}
+
+    /** Whether the log has changed lately, or has entries that wait. */
+    default boolean needsSample() {
+        return false;
+    }
+
     /** Null while the replica does not run. */
     default @Nullable Trimmer trimmer() {
         return null;

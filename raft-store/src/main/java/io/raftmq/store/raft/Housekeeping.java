@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 final class Housekeeping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
     private static final long TICK_MILLIS = 100;
+    private static final long SAMPLE_MILLIS = 1_000;
     private static final long FULL_SCAN_MILLIS = 30_000;
     private static final int GROUPS_PER_TICK = 1_000;
 
@@ -27,7 +28,8 @@ final class Housekeeping implements AutoCloseable {
             Duration flushInterval,
             StateStore state,
             Collection<HostedGroup> all,
-            ActiveGroups<HostedGroup> active) {
+            ActiveGroups<HostedGroup> active,
+            ActiveGroups<HostedGroup> appending) {
         this.node = node;
         this.state = state;
         this.clock = Executors.newScheduledThreadPool(3, task -> {
@@ -37,6 +39,8 @@ final class Housekeeping implements AutoCloseable {
         });
         Collection<HostedGroup> groups = active.view();
         every(FULL_SCAN_MILLIS, () -> active.scan(all));
+        every(FULL_SCAN_MILLIS, () -> appending.scan(all));
+        every(SAMPLE_MILLIS, () -> appending.visit(HostedGroup::sample));
         every(TICK_MILLIS, scan(groups, () -> active.visit(HostedGroup::tick)));
         every(TICK_MILLIS, scan(groups, new TrimRounds(state, groups, flushInterval)::run));
         every(flushInterval.toMillis(), state::flushIfRoom);

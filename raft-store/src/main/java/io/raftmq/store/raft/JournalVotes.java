@@ -16,7 +16,7 @@ final class JournalVotes implements RaftMetaStorage {
     private final GroupId group;
     private final VoteJournal journal;
     private final Runnable failed;
-    private Vote vote;
+    private volatile Vote vote;
     /** A write failed: JRaft may be in a term that the journal lacks, and would have a vote in it written under an older one. */
     private boolean behind;
 
@@ -40,6 +40,11 @@ final class JournalVotes implements RaftMetaStorage {
 
     @Override
     public synchronized long getTerm() {
+        return vote.term();
+    }
+
+    /** As {@link #getTerm}, without waiting for a write in progress. */
+    long storedTerm() {
         return vote.term();
     }
 

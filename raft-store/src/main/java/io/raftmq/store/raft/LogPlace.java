@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides where the events of a group's log ring run. Small appends of data go to the {@link SharedAppender}, which writes their
- * entries first and lets JRaft handle the events afterwards, when they no longer wait for the disk. Everything else gets a thread
+ * entries first and lets JRaft handle the events afterwards on their event loop, when they no longer wait for the disk. Everything else gets a thread
  * of its own, which may wait for long: truncations, configurations, large appends, and appends that the shared write refused.
  */
 final class LogPlace implements Place {
@@ -65,11 +65,8 @@ final class LogPlace implements Place {
         refused = false;
         if (!shares || !shared.submit(new SharedAppend(backlog))) {
             startOwnThread(backlog);
-        } else if (home.inEventLoop() && !home.isShuttingDown()) {
-            // Behind the steps that are already queued, so that their appends join this write.
-            home.execute(shared::wake);
         } else {
-            shared.wake();
+            shared.wakeAfterIteration(home);
         }
     }
 
@@ -139,6 +136,11 @@ final class LogPlace implements Place {
                 events++;
             }
             storage.addTo(batch, entries, () -> refused = true);
+        }
+
+        @Override
+        public EventExecutor loop() {
+            return home;
         }
 
         @Override

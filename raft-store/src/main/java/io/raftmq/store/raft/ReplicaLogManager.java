@@ -34,8 +34,8 @@ final class ReplicaLogManager extends LogManagerImpl {
     private static final Field CACHE = JraftPatches.field(LogManagerImpl.class, "logsInMemory");
     private static final Field WRITE_LOCK = JraftPatches.field(LogManagerImpl.class, "writeLock");
 
-    /** A cache that has not changed for this many ticks holds entries that wait for a quorum. */
-    private static final int STALLED_TICKS = 10;
+    /** A log that has not moved for this many samples waits for a quorum: a commit notice would have come sooner. */
+    private static final int STALLED_SAMPLES = 2;
 
     private final Node node;
     private final LogCacheBudget budget;
@@ -50,6 +50,7 @@ final class ReplicaLogManager extends LogManagerImpl {
 
     private volatile @Nullable FSMCaller applier;
     private volatile long appliedIndex;
+    private volatile LogId appliedId = new LogId();
 
     /** The id object of the entry written last. Compared by identity: an entry that was truncated and sent again has another. */
     private volatile @Nullable LogId written;
@@ -63,8 +64,9 @@ final class ReplicaLogManager extends LogManagerImpl {
     private boolean hidesLastIndex;
 
     // On the ticking thread:
-    private long countedAtTick;
-    private int stalledTicks;
+    private long sampledWritten;
+    private long sampledApplied;
+    private int stalledSamples;
 
     /**
      * @param evicting told the last index of entries that are about to be evicted: applying them will read the disk
@@ -148,6 +150,15 @@ final class ReplicaLogManager extends LogManagerImpl {
         return Math.max(super.getFirstLogIndex(), trimmed.getAsBoolean() ? 2 : 1);
     }
 
+    /** Appends and heartbeats mostly ask for the last applied entry, which has left the cache and is never overwritten. */
+    @Override
+    public long getTerm(long index) {
+        LogId applied = appliedId;
+        return index == applied.getIndex() && applied.getTerm() > 0 && index >= super.getFirstLogIndex()
+                ? applied.getTerm()
+                : super.getTerm(index);
+    }
+
     @Override
     public @Nullable LogEntry getEntry(long index) {
         return index == 1 && trimmed.getAsBoolean() && ReplicatorReads.isReading() ? null : super.getEntry(index);
@@ -187,6 +198,7 @@ final class ReplicaLogManager extends LogManagerImpl {
     @Override
     public void setAppliedId(LogId applied) {
         appliedIndex = Math.max(appliedIndex, applied.getIndex());
+        appliedId = applied;
         super.setAppliedId(applied);
         count();
     }
@@ -211,20 +223,29 @@ final class ReplicaLogManager extends LogManagerImpl {
         }
     }
 
+    /** The last index that was passed on to be applied, and so is committed. */
+    long appliedIndex() {
+        return appliedIndex;
+    }
+
     boolean holdsEntries() {
         return counted != 0;
     }
 
-    /** Gives the node's budget back what a group without a quorum holds. To be called about ten times a second. */
-    void tick() {
+    /** Gives the node's budget back what a group without a quorum holds. To be called about once a second. */
+    void sample() {
         if (counted == 0) {
             return;
         }
         count();
-        stalledTicks = counted == countedAtTick ? stalledTicks + 1 : 0;
-        countedAtTick = counted;
-        if (stalledTicks >= STALLED_TICKS && node.getNodeState() != State.STATE_LEADER && !isApplying()) {
-            stalledTicks = 0;
+        LogId last = written;
+        long writtenNow = last == null ? 0 : last.getIndex();
+        long appliedNow = appliedIndex;
+        stalledSamples = writtenNow == sampledWritten && appliedNow == sampledApplied ? stalledSamples + 1 : 0;
+        sampledWritten = writtenNow;
+        sampledApplied = appliedNow;
+        if (stalledSamples >= STALLED_SAMPLES && node.getNodeState() != State.STATE_LEADER && !isApplying()) {
+            stalledSamples = 0;
             evictWritten();
         }
     }

@@ -2,13 +2,12 @@ package io.raftmq.store.raft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftServiceFactory;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.google.protobuf.Message;
-import com.lmax.disruptor.Place;
 import com.lmax.disruptor.Rings;
-import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.store.CopyLag;
 import io.raftmq.store.Corruption;
 import io.raftmq.store.EntryGoneException;
@@ -58,7 +57,6 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final CommittedMembership membership;
     private final Leadership leadership = new Leadership();
     private final StepExecutor whereabouts;
-    private final Place steps;
     private final Delivery delivery;
     private final Node node;
     private final RaftNodeOptions nodeOptions;
@@ -78,6 +76,8 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final HungLeader hungLeader;
     private final AppendGate gate;
     private final ActiveGroups<HostedGroup> active;
+    private final ActiveGroups<HostedGroup> appending;
+    private final ReplicaCommits commits;
     private final Runnable onStop;
     private final AtomicBoolean quarantined = new AtomicBoolean();
     private final AtomicBoolean stopped = new AtomicBoolean();
@@ -91,7 +91,9 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
             SnapshotMark mark,
             AppendGate gate,
             ActiveGroups<HostedGroup> active,
+            ActiveGroups<HostedGroup> appending,
             Runnable onStop) {
+        this.appending = appending;
         this.active = active;
         this.gate = gate;
         this.host = host;
@@ -101,10 +103,6 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.state = host.state().group(options.id());
         this.log = host.commitLog().view(options.id());
         this.whereabouts = new StepExecutor(options.loop(), host.pool());
-        EventExecutor home = options.loop();
-        this.steps = home == null
-                ? whereabouts
-                : new FollowersPace(whereabouts, home, () -> leadership.followed() != null && !whereabouts.isAside());
         this.delivery = new Delivery(
                 options.syncBeforeAck() ? log::syncedIndex : log::lastIndex,
                 whereabouts,
@@ -148,7 +146,12 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 whereabouts::evicted,
                 reads::replayWaits,
                 () -> snapshots.mark().index() > 0,
-                () -> active.wake(this));
+                () -> appending.wake(this));
+        this.commits = new ReplicaCommits(
+                logManager::appliedIndex,
+                log::lastIndex,
+                term -> votes.storedTerm() == term && node.getNodeState() == State.STATE_LEADER && inAction(),
+                listener.toleratesLateCommits());
         GroupServices services = new GroupServices(storage, votes, snapshots, logManager);
         GroupStateMachine stateMachine = new GroupStateMachine(
                 this,
@@ -167,6 +170,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         nodeOptions.trimmedUpTo(() -> snapshots.mark().index());
         if (!options.id().equals(GroupId.METADATA)) {
             nodeOptions.copies(new CopyRequests(Peers.toJraft(self), history, admission));
+            nodeOptions.batchCommits(commits);
         }
         if (options.firstLeader() != null && log.lastIndex() == 0) {
             nodeOptions.firstLeader(Peers.toJraft(options.firstLeader()));
@@ -196,7 +200,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         reads.start();
         membership.committedUpTo(Math.min(state.appliedIndex(), log.lastIndex()));
         try {
-            new Rings(steps, LogPlace.of(host, storage, options.loop()), Rings.on(host.pool()))
+            new Rings(whereabouts, LogPlace.of(host, storage, options.loop()), Rings.on(host.pool()))
                     .during(() -> life.begin(this::started));
         } catch (RuntimeException | LinkageError e) {
             fail("Raft could not start", e);
@@ -365,6 +369,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     public void trim(long firstKept) {
         if (inAction()) {
             trimmer.trim(firstKept);
+            commits.hurry(); // followers free the space only once they have applied the same entries
             active.wake(this);
         }
     }
@@ -444,25 +449,29 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     @Override
     public void tick() {
         if (inAction()) {
-            if (!membership.settled()) {
-                membershipMayHaveChanged();
-            }
+            membershipMayHaveChanged();
             leadAgain.tick();
-            logManager.tick();
             standbys.tick();
-            successors.tick(waitsForRoom());
         }
     }
 
     @Override
+    public void sample() {
+        if (inAction()) {
+            logManager.sample();
+            standbys.tick();
+            successors.sample(waitsForRoom());
+        }
+    }
+
+    @Override
+    public boolean needsSample() {
+        return inAction() && (logManager.holdsEntries() || successors.needsSample() || waitsForRoom());
+    }
+
+    @Override
     public boolean hasWork() {
-        return inAction()
-                && (logManager.holdsEntries()
-                        || successors.needsSample()
-                        || waitsForRoom()
-                        || trimmer.isWanted()
-                        || leadAgain.isPending()
-                        || !membership.settled());
+        return inAction() && (trimmer.isWanted() || leadAgain.isPending() || !membership.settled());
     }
 
     @Override
@@ -489,7 +498,10 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     public void logAdvanced(LogEntry last) {
         logManager.written(last);
         delivery.logAdvanced();
-        active.wake(this);
+        appending.wake(this);
+        if (standbys.needsTicks()) {
+            active.wake(this);
+        }
         if (last.getData() != null && last.getData().limit() > 0) {
             nodeOptions.entriesStored();
         }
@@ -497,6 +509,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     @Override
     public void configurationChanged() {
+        appending.wake(this);
         active.wake(this);
         if (life.isRunning() && history.latest().isPresent()) {
             nodeOptions.votersChanged(candidacy.candidates());
@@ -521,7 +534,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     @Override
     public void membershipMayHaveChanged() {
-        if (inAction() && node.getNodeState().isActive()) {
+        if (!membership.settled() && inAction() && node.getNodeState().isActive()) {
             membership.committedUpTo(node.getLastCommittedIndex());
         }
     }

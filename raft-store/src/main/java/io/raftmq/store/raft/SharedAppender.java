@@ -1,14 +1,21 @@
 package io.raftmq.store.raft;
 
+import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.store.FaultHandler;
 import io.raftmq.store.commitlog.AppendBatch;
 import io.raftmq.store.commitlog.CommitLog;
+import io.raftmq.store.threads.LoopIterations;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,23 +35,32 @@ final class SharedAppender implements AutoCloseable {
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final CommitLog log;
+    private final FaultHandler faults;
     private final Queue<Append> queue = new ConcurrentLinkedQueue<>();
+    /** The loops that will wake this thread at the end of their iteration. */
+    private final Set<EventExecutor> waking = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean woken = new AtomicBoolean();
     private volatile @Nullable Thread thread;
     private volatile boolean closed;
 
-    /** A group's part of a write. Neither method may wait for the log. */
+    /** A group's part of a write. No method may wait for the log. */
     interface Append {
         void addTo(AppendBatch batch);
+
+        /** Where {@link #afterWrite} runs, unless that loop is ending. */
+        EventExecutor loop();
 
         void afterWrite();
     }
 
-    private SharedAppender(CommitLog log) {
+    private SharedAppender(CommitLog log, FaultHandler faults) {
+        this.faults = faults;
         this.log = log;
     }
 
     static SharedAppender start(CommitLog log, FaultHandler faults) {
-        SharedAppender appender = new SharedAppender(log);
+        SharedAppender appender = new SharedAppender(log, faults);
         log.appenders().execute(() -> {
             try {
                 appender.run();
@@ -63,40 +79,87 @@ final class SharedAppender implements AutoCloseable {
     }
 
     void wake() {
-        LockSupport.unpark(thread);
+        if (!woken.getAndSet(true)) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    /** On {@code loop}, lets all appends of its current iteration join one write. On any other thread, as {@link #wake}. */
+    void wakeAfterIteration(EventExecutor loop) {
+        if (!loop.inEventLoop() || loop.isShuttingDown()) {
+            wake();
+        } else if (!waking.contains(loop)) {
+            LoopIterations.atEnd(loop, () -> {
+                waking.remove(loop);
+                wake();
+            });
+            waking.add(loop);
+        }
     }
 
     private void run() {
         thread = Thread.currentThread();
         while (!closed) {
-            if (!writeNext()) {
-                LockSupport.parkNanos(this, IDLE_NANOS);
+            awaitWake();
+            if (writeNext() == MAX_GROUPS_PER_WRITE) {
+                woken.set(true);
             }
         }
-        while (writeNext()) {
+        while (writeNext() > 0) {
             // Whatever was submitted before the close.
         }
     }
 
-    private boolean writeNext() {
+    private void awaitWake() {
+        long deadline = System.nanoTime() + IDLE_NANOS;
+        for (long left = IDLE_NANOS; left > 0 && !woken.getAndSet(false); left = deadline - System.nanoTime()) {
+            LockSupport.parkNanos(this, left);
+        }
+    }
+
+    /** Returns the number of appends. */
+    private int writeNext() {
         List<Append> appends = new ArrayList<>();
         for (Append next; appends.size() < MAX_GROUPS_PER_WRITE && (next = queue.poll()) != null; ) {
             appends.add(next);
         }
         if (appends.isEmpty()) {
-            return false;
+            return 0;
         }
         AppendBatch batch = log.newBatch();
         appends.forEach(append -> append.addTo(batch));
         batch.write();
+        Map<EventExecutor, List<Append>> byLoop = new LinkedHashMap<>();
+        for (Append append : appends) {
+            byLoop.computeIfAbsent(append.loop(), loop -> new ArrayList<>()).add(append);
+        }
+        byLoop.forEach(this::handBack);
+        return appends.size();
+    }
+
+    /** One task wakes the loop once, and its responses leave in one socket write. */
+    private void handBack(EventExecutor loop, List<Append> written) {
+        if (loop.isShuttingDown()) {
+            finish(written); // it might accept the task and never run it
+            return;
+        }
+        try {
+            loop.execute(() -> finish(written));
+        } catch (RejectedExecutionException ended) {
+            finish(written);
+        }
+    }
+
+    private void finish(List<Append> appends) {
         for (Append append : appends) {
             try {
                 append.afterWrite();
             } catch (RejectedExecutionException e) {
                 LOG.warn("a group's log events were not handled, because the node is stopping", e);
+            } catch (RuntimeException | Error e) {
+                faults.fatal("appending to the log", e);
             }
         }
-        return true;
     }
 
     @Override

@@ -22,7 +22,12 @@ final class StandbyProgress {
         this.times = new AppendTimes(log.lastIndex());
     }
 
-    void tick() {
+    /** Whether an append must be followed by a tick soon. Otherwise one a second is enough. */
+    boolean needsTicks() {
+        return peers.hasOtherSite();
+    }
+
+    synchronized void tick() {
         if (peers.hasOtherSite()) {
             times.logEndsAt(log.lastIndex(), System.nanoTime());
         } else {

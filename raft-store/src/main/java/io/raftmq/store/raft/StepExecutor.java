@@ -94,7 +94,7 @@ final class StepExecutor implements Place {
     }
 
     /** Whether steps that are asked for now run aside. */
-    boolean isAside() {
+    private boolean isAside() {
         return home == null
                 || replaying
                 || fetching

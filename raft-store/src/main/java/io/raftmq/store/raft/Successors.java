@@ -13,15 +13,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Who may lead after this replica: how far its peers are behind, and which of them it hands leadership to. */
 final class Successors {
     /** One this close behind has caught up well before JRaft gives the transfer up. */
     private static final long MAX_LAG = 1_000;
-
-    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final GroupId id;
     private final HostResources host;
@@ -38,7 +35,6 @@ final class Successors {
 
     // On the ticking thread:
     private long sampledIndex;
-    private long sampledNanos = System.nanoTime();
 
     Successors(
             GroupId id,
@@ -89,12 +85,8 @@ final class Successors {
         return earlierIndex != log.lastIndex();
     }
 
-    void tick(boolean waitsForRoom) {
-        long now = System.nanoTime();
-        if (now - sampledNanos < SAMPLE_NANOS) {
-            return;
-        }
-        sampledNanos = now;
+    /** To be called about once a second while {@link #needsSample}. */
+    void sample(boolean waitsForRoom) {
         earlierIndex = sampledIndex;
         sampledIndex = log.lastIndex();
         if (waitsForRoom && node.getNodeState() == State.STATE_LEADER && leaving.compareAndSet(false, true)) {

@@ -18,6 +18,11 @@ public final class AppendCounters {
     }
 
     /** Includes entries that were sent again. */
+    /** One request counts once, however many groups it covers. */
+    void countCommitBatch() {
+        heartbeats.increment();
+    }
+
     public long entries() {
         return entries.sum();
     }

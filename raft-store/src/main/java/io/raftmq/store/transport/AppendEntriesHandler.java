@@ -31,12 +31,14 @@ final class AppendEntriesHandler {
     private static final class Followed {
         final Strand strand = new Strand();
         final Node node;
+        final String peer;
         final Executor steps;
         /** Of the leader whose entries were taken in last. */
         volatile long term = -1;
 
         Followed(Node node, Executor steps) {
             this.node = node;
+            this.peer = node.getNodeId().getPeerId().toString();
             this.steps = steps;
         }
     }
@@ -72,7 +74,13 @@ final class AppendEntriesHandler {
         return node.getOptions() instanceof RaftNodeOptions options ? options.steps(entriesLane) : entriesLane;
     }
 
-    private static @Nullable Node nodeOf(AppendEntriesRequest request) {
+    private @Nullable Node nodeOf(AppendEntriesRequest request) {
+        Followed known = followed.get(request.getGroupId());
+        if (known != null
+                && known.peer.equals(request.getPeerId())
+                && known.node.getNodeState().isActive()) {
+            return known.node;
+        }
         return ReplicaRequests.find(request.getGroupId(), request.getPeerId());
     }
 
@@ -103,6 +111,24 @@ final class AppendEntriesHandler {
     /** A group runs here no longer. */
     void forget(String group) {
         followed.remove(group);
+    }
+
+    /** Handles a notice as the heartbeat that it stands for, and returns whether the replica accepted it. May wait for the group's lock. */
+    boolean handle(CommitNotice notice) {
+        AppendEntriesRequest heartbeat = notice.toHeartbeat();
+        Node node = nodeOf(heartbeat);
+        if (node == null || !(node.getOptions() instanceof RaftNodeOptions options)) {
+            return false;
+        }
+        CommitProgress progress = options.commitProgress();
+        if (progress == null
+                || !progress.hasStored(notice.index())
+                || options.gate().refusal(heartbeat) != null) {
+            return false;
+        }
+        // JRaft returns the response to a heartbeat, and needs no closure for it.
+        Message response = ((RaftServerService) node).handleAppendEntriesRequest(untrimmed(node, heartbeat), null);
+        return response instanceof AppendEntriesResponse answer && answer.getSuccess();
     }
 
     void handle(InboundCall call, AppendEntriesRequest request) {

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Tells followers soon that what they hold is committed. In Raft they learn it with the next entries or heartbeat; with
  * heartbeats 10 s apart, whoever follows a group that fell quiet (a broker that waits for metadata) would learn of its last
  * entries seconds late. So when entries were sent and nothing followed them, a heartbeat does. A busy group costs a look
- * now and then, an idle one nothing. Thread-safe.
+ * now and then, an idle one nothing. It serves the appends that {@link CommitBatches} does not. Thread-safe.
  */
 final class CommitNudger {
     private static final long LAST_MILLIS = 2_000;
@@ -53,6 +53,7 @@ final class CommitNudger {
      */
     CommitNudger(ReplicatorGroup replicators, DelayedExecutor after, long firstMillis) {
         this.firstMillis = firstMillis;
+        this.patienceMillis = firstMillis;
         this.replicators = replicators;
         this.after = after;
     }
@@ -61,12 +62,10 @@ final class CommitNudger {
     void onSending(AppendEntriesRequest request) {
         int count = request.getEntriesCount();
         long last = request.getPrevLogIndex() + count;
-        // A follower trusts the leader's commit index only as far as the request reaches.
-        long committed = Math.min(request.getCommittedIndex(), last);
         if (count > 0) {
             followers.merge(
                     request.getPeerId(),
-                    new Told(last, committed),
+                    new Told(last, committedBy(request)),
                     (old, fresh) -> new Told(fresh.lastIndex, Math.max(old.committed, fresh.committed)));
             patienceMillis = request.getData().size() < HEAVY_BYTES ? firstMillis : Math.min(firstMillis, HEAVY_MILLIS);
             sentSinceLook = true;
@@ -74,8 +73,32 @@ final class CommitNudger {
                 lookSoon();
             }
         } else {
+            onCommitSent(request);
+        }
+    }
+
+    /** Notes only the commit index that {@code request} carries. */
+    void onCommitSent(AppendEntriesRequest request) {
+        if (!followers.isEmpty()) {
+            long committed = committedBy(request);
             followers.computeIfPresent(
                     request.getPeerId(), (peer, old) -> new Told(old.lastIndex, Math.max(old.committed, committed)));
+        }
+    }
+
+    /** A follower trusts the leader's commit index only as far as the request reaches. */
+    private static long committedBy(AppendEntriesRequest request) {
+        return Math.min(request.getCommittedIndex(), request.getPrevLogIndex() + request.getEntriesCount());
+    }
+
+    /** Sends heartbeats in place of a notice that has already waited. Does not block. */
+    void takeOver(CommitNotice notice) {
+        followers.merge(
+                notice.follower(),
+                new Told(notice.index(), 0),
+                (old, late) -> new Told(Math.max(old.lastIndex, late.lastIndex), old.committed));
+        if (looking.compareAndSet(false, true)) {
+            after.run(() -> look(firstMillis), 0);
         }
     }
 
@@ -93,7 +116,7 @@ final class CommitNudger {
         }
         if (followers.isEmpty()) {
             looking.set(false);
-            if (sentSinceLook && looking.compareAndSet(false, true)) {
+            if (!followers.isEmpty() && looking.compareAndSet(false, true)) {
                 lookSoon();
             }
             return;

@@ -64,6 +64,10 @@ final class PayloadBypass implements InvocationHandler {
         }
         if (method.getName().equals("getTerm")) {
             HELD.get().clear(); // a request begins, and the one before may have failed half made
+            return log.getTerm((long) arguments[0]);
+        }
+        if (method.getName().equals("getFirstLogIndex")) {
+            return log.getFirstLogIndex(); // asked twice for each append, so without reflection
         }
         try {
             return method.invoke(log, arguments);

@@ -74,6 +74,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private volatile Predicate<Message> copies = request -> false;
     private volatile long commitToldWithinMillis = COMMIT_TOLD_WITHIN_MILLIS;
 
+    private volatile @Nullable CommitProgress commitProgress;
     private volatile boolean goesFirst;
 
     public RaftNodeOptions(RaftTransport transport) {
@@ -145,6 +146,16 @@ public final class RaftNodeOptions extends NodeOptions {
     /** How soon followers hear that a group's last entries are committed; 200 ms unless somebody waits there for them. */
     public void setCommitToldWithinMillis(long millis) {
         commitToldWithinMillis = millis;
+    }
+
+    /** Lets the commits of small entries reach followers together with those of other groups. */
+    public void batchCommits(CommitProgress progress) {
+        commitProgress = progress;
+    }
+
+    @Nullable
+    CommitProgress commitProgress() {
+        return commitProgress;
     }
 
     long commitToldWithinMillis() {

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftmq.store.EventLoops;
+import io.raftmq.store.PeerAddress;
 import io.raftmq.store.threads.Periodic;
 import io.raftmq.store.transport.liveness.ElectionDirector;
 import io.raftmq.store.transport.liveness.NodeLiveness;
@@ -20,8 +21,11 @@ import io.raftmq.store.transport.net.NodeAddress;
 import io.raftmq.store.transport.net.NodeNetwork;
 import io.raftmq.store.transport.net.Reply;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -42,6 +46,7 @@ public final class RaftTransport implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RaftTransport.class);
     private static final long RETRY_MILLIS = 100;
     private static final long RETRY_DOWN_MILLIS = 500;
+    private static final Duration COMMIT_BATCH_TIMEOUT = Duration.ofSeconds(2);
     private static final long HOUSEKEEPING_SECONDS = 60;
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -66,6 +71,7 @@ public final class RaftTransport implements AutoCloseable {
     private final Map<NodeAddress, RetryPace> retryPaces = new ConcurrentHashMap<>();
     private final Map<NodeAddress, RetryPace> busyRetryPaces = new ConcurrentHashMap<>();
     private final Map<Endpoint, SiteLink> siteLinks = new ConcurrentHashMap<>();
+    private final Map<Endpoint, CommitBatches> commitBatches = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private RaftTransport(TransportOptions options, EventLoops eventLoops) {
@@ -94,6 +100,7 @@ public final class RaftTransport implements AutoCloseable {
                 new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("raft-" + self.port() + "-clock", true));
         this.housekeeping = Periodic.start(
                 clock, this::closeIdleLinks, HOUSEKEEPING_SECONDS, HOUSEKEEPING_SECONDS, TimeUnit.SECONDS);
+        peerRequests.serve(CommitBatches.SERVICE, this::onCommitBatch);
         if (options.nodeLiveness()) {
             liveness.addListener(elections);
         }
@@ -150,6 +157,24 @@ public final class RaftTransport implements AutoCloseable {
 
     boolean isInOtherSite(Endpoint peer) {
         return liveness.isInOtherSite(peer.getIp(), peer.getPort());
+    }
+
+    CommitBatches commitBatches(Endpoint peer) {
+        return commitBatches.computeIfAbsent(peer, first -> {
+            PeerAddress address = new PeerAddress(first.getIp(), first.getPort(), 0);
+            return new CommitBatches(
+                    request -> peerRequests.ask(
+                            address, CommitBatches.SERVICE, request, COMMIT_BATCH_TIMEOUT.plusMillis(slackMillis())),
+                    this::runLater);
+        });
+    }
+
+    private CompletableFuture<ByteBuffer> onCommitBatch(ByteBuffer request) {
+        received.countCommitBatch();
+        return CompletableFuture.completedFuture(CommitBatches.respond(request, notice -> {
+            elections.onLeaderHeard(notice.group(), notice.term());
+            return appendEntries.handle(notice);
+        }));
     }
 
     SiteLink siteLink(Endpoint peer) {
@@ -242,6 +267,7 @@ public final class RaftTransport implements AutoCloseable {
             liveness.forget(peer);
             retryPaces.remove(peer);
             busyRetryPaces.remove(peer);
+            commitBatches.remove(new Endpoint(peer.host(), peer.port()));
         }
     }
 

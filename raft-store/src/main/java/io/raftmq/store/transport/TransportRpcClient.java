@@ -144,8 +144,8 @@ final class TransportRpcClient implements RpcClient {
             }
         };
         Reply reply = crossesSites ? tracked(request, toJraft) : toJraft;
-        if (whole instanceof AppendEntriesRequest append && to.hasNodeLiveness() && nudger != null) {
-            nudger.onSending(append);
+        if (whole instanceof AppendEntriesRequest append && to.hasNodeLiveness()) {
+            tellCommitLater(to, endpoint, append, crossesSites);
         }
         long timeout = crossesSites && !MessageType.isHeartbeat(whole)
                 ? Math.max(timeoutMillis, SiteLink.TIMEOUT_MILLIS)
@@ -173,6 +173,22 @@ final class TransportRpcClient implements RpcClient {
             to.runLater(
                     () -> send(to, endpoint, whole, timeout, executor, counted),
                     to.copyPace().charge(0));
+        }
+    }
+
+    /** A standby gets heartbeats, since a promotion counts only what it has applied as certain. */
+    private void tellCommitLater(RaftTransport to, Endpoint follower, AppendEntriesRequest append, boolean standby) {
+        CommitNudger own = nudger;
+        RaftNodeOptions node = options;
+        if (own == null || node == null) {
+            return;
+        }
+        CommitProgress progress = standby ? null : node.commitProgress();
+        CommitNotice notice = CommitNotice.after(append);
+        if (progress != null && notice != null && to.commitBatches(follower).add(notice, progress, own::takeOver)) {
+            own.onCommitSent(append);
+        } else {
+            own.onSending(append);
         }
     }
 

@@ -13,6 +13,7 @@ import com.lmax.disruptor.ExceptionHandler;
 import com.lmax.disruptor.RingBuffer;
 import io.netty.channel.ManualIoEventLoop;
 import io.netty.channel.local.LocalIoHandler;
+import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.commitlog.AppendBatch;
 import io.raftmq.store.commitlog.CommitLog;
@@ -36,6 +37,8 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,7 +84,7 @@ class LogPlaceTest {
             loop.runNow();
             assertThat(groups).allMatch(group -> group.results.isEmpty());
         }
-        Await.until(
+        runLoopUntil(
                 "all are stored", () -> groups.stream().allMatch(group -> group.results.equals(List.of("stored 1"))));
         assertThat(log.usage().syncs() - before).isBetween(1L, 2L);
         assertThat(ownThread).isEmpty();
@@ -94,7 +97,7 @@ class LogPlaceTest {
         group.publish(null);
         group.append(100);
         loop.runNow();
-        Await.until("the second event has a thread", () -> !ownThread.isEmpty());
+        runLoopUntil("the second event has a thread", () -> !ownThread.isEmpty());
         assertThat(group.results).containsExactly("stored 1");
         assertThat(group.view.lastIndex()).isEqualTo(1);
 
@@ -115,7 +118,7 @@ class LogPlaceTest {
         while (ownThread.isEmpty()) {
             group.append(60_000);
             loop.runNow();
-            Await.until("an outcome", () -> group.results.size() == group.lastIndex || !ownThread.isEmpty());
+            runLoopUntil("an outcome", () -> group.results.size() == group.lastIndex || !ownThread.isEmpty());
         }
         assertThat(group.view.lastIndex()).isEqualTo(group.lastIndex - 1);
         assertThat(group.results).hasSize((int) group.lastIndex - 1);
@@ -136,7 +139,7 @@ class LogPlaceTest {
             group.append(100);
             loop.runNow();
             int expected = sent;
-            Await.until("an outcome", () -> group.results.size() == expected || !ownThread.isEmpty());
+            runLoopUntil("an outcome", () -> group.results.size() == expected || !ownThread.isEmpty());
             if (!ownThread.isEmpty()) {
                 ownThread.remove().run();
             }
@@ -149,9 +152,19 @@ class LogPlaceTest {
         appender.close();
         Group group = new Group(1);
         group.append(100);
-        Await.until("an outcome", () -> !group.results.isEmpty() || !ownThread.isEmpty());
+        runLoopUntil("an outcome", () -> !group.results.isEmpty() || !ownThread.isEmpty());
         ownThread.forEach(Runnable::run);
         assertThat(group.results).containsExactly("stored 1");
+    }
+
+    @Test
+    void anAppendCompletesAfterItsLoopHasEnded() throws Exception {
+        Group group = new Group(1);
+        var ended = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        runLoopUntil("the loop has ended", ended::isDone);
+
+        group.append(100);
+        Await.until("it is stored", () -> group.results.equals(List.of("stored 1")));
     }
 
     @Test
@@ -160,7 +173,7 @@ class LogPlaceTest {
         threadsStart = false;
         group.publish(null);
         threadsStart = true;
-        Await.until("it has a thread", () -> loop.runNow() >= 0 && !ownThread.isEmpty());
+        runLoopUntil("it has a thread", () -> !ownThread.isEmpty());
         ownThread.remove().run();
         assertThat(group.results).containsExactly("other");
     }
@@ -174,10 +187,19 @@ class LogPlaceTest {
             }
 
             @Override
+            public EventExecutor loop() {
+                return loop;
+            }
+
+            @Override
             public void afterWrite() {}
         });
         appender.wake();
-        Await.until("the fault is reported", () -> !faults.fatal.isEmpty());
+        runLoopUntil("the fault is reported", () -> !faults.fatal.isEmpty());
+    }
+
+    private void runLoopUntil(String what, BooleanSupplier condition) {
+        Await.until(what, () -> loop.runNow() >= 0 && condition.getAsBoolean());
     }
 
     private void startThread(Runnable task) {

@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupOptions;
@@ -62,6 +63,10 @@ final class StoreNode implements AutoCloseable {
 
     RaftStore store() {
         return Objects.requireNonNull(store, "the node is closed");
+    }
+
+    EventExecutor eventLoop() {
+        return Objects.requireNonNull(sockets).next();
     }
 
     boolean isOpen() {

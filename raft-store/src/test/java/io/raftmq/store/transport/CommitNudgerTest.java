@@ -61,6 +61,18 @@ class CommitNudgerTest {
     }
 
     @Test
+    void takesOverANoticeWithoutWaitingAgain() {
+        nudger.takeOver(new CommitNotice("g", "127.0.0.1:9700", FOLLOWER, 1, 11));
+        look();
+        assertThat(heartbeats).containsExactly(FOLLOWER);
+
+        nudger.onCommitSent(request(11, 1, 11));
+        look();
+        assertThat(heartbeats).hasSize(1);
+        assertThat(later).isEmpty();
+    }
+
+    @Test
     void looksSoonerAfterHeavyEntries() {
         List<Long> waits = new ArrayList<>();
         for (int bytes : List.of(1 << 10, 500 << 10)) {

@@ -398,6 +398,12 @@ public final class PartitionRuntime implements GroupListener {
         mailbox.submit(task);
     }
 
+    /** No request is served from a follower's state. */
+    @Override
+    public boolean toleratesLateCommits() {
+        return true;
+    }
+
     @Override
     public void onLeaderStart(long term) {
         elections.leads(term);

@@ -9,17 +9,6 @@ import io.netty.buffer.ByteBuf;
  * @param body head and payload
  */
 public record Frame(FrameHeader header, ByteBuf body) {
-    /** The Protobuf part; a view of {@link #body}. */
-    public ByteBuf head() {
-        return body.slice(body.readerIndex(), header.headLength());
-    }
-
-    /** The raw part; a view of {@link #body}. */
-    public ByteBuf payload() {
-        int start = body.readerIndex() + header.headLength();
-        return body.slice(start, body.writerIndex() - start);
-    }
-
     /** Gives the bytes back. */
     public void release() {
         body.release();

@@ -2,11 +2,12 @@ package io.raftmq.store.transport.frame;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a stream of bytes into frames. A frame that lies whole in what came from the socket, and is a fair part of it, is taken
+ * Cuts a stream of bytes into frames. A small frame is copied. Another that lies whole in what came from the socket, and is a fair part of it, is taken
  * as a slice; otherwise one buffer of exactly its length is allocated, once its header has been checked, and each byte is copied into
  * it once. It grows as bytes come, so that a header alone makes nobody allocate a large body. It lies on the heap, where a
  * payload can be a view of it: Protobuf copies what does not.
@@ -18,6 +19,9 @@ public final class FrameAssembler implements AutoCloseable {
     private static final int FIRST_ALLOCATION = 1024 * 1024;
     /** A frame that is a smaller part of the socket's buffer is no slice of it, lest it keeps all of that while it waits in a lane. */
     private static final int SMALLEST_SHARE = 16;
+
+    /** Up to this length a copy into a new array costs less than a pooled buffer or a slice. */
+    private static final int MAX_UNPOOLED = 2 << 10;
 
     private final ByteBufAllocator allocator;
     private final Consumer<Frame> sink;
@@ -62,6 +66,12 @@ public final class FrameAssembler implements AutoCloseable {
         int start = in.readerIndex();
         FrameHeader header = FrameHeader.read(in, maxBody);
         int end = start + FrameHeader.LENGTH + header.bodyLength();
+        if (end <= in.writerIndex() && end - start <= MAX_UNPOOLED) {
+            byte[] copy = new byte[end - start];
+            in.getBytes(start, copy).readerIndex(end);
+            deliver(Unpooled.wrappedBuffer(copy), header);
+            return true;
+        }
         if (end > in.writerIndex() || end - start < in.capacity() / SMALLEST_SHARE) {
             in.readerIndex(start);
             return false;

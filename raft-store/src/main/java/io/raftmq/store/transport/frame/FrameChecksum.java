@@ -17,7 +17,20 @@ final class FrameChecksum {
         return (int) crc.getValue();
     }
 
+    /** Writes the checksum into the header of such a frame. */
+    static void seal(ByteBuf frame, int start) {
+        frame.setInt(start + FrameHeader.CRC_OFFSET, of(frame, start));
+    }
+
     private static void update(CRC32C crc, ByteBuf buffer, int index, int length) {
+        if (buffer.hasArray()) {
+            crc.update(buffer.array(), buffer.arrayOffset() + index, length);
+            return;
+        }
+        if (buffer.nioBufferCount() == 1) {
+            crc.update(buffer.internalNioBuffer(index, length));
+            return;
+        }
         for (ByteBuffer part : buffer.nioBuffers(index, length)) {
             crc.update(part);
         }

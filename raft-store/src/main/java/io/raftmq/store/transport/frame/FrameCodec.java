@@ -2,9 +2,7 @@ package io.raftmq.store.transport.frame;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
@@ -13,7 +11,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * Messages to frames and back. Entry data passes beside Protobuf: on its way out it is copied once, from the log's entries
@@ -29,18 +27,7 @@ public final class FrameCodec {
      */
     public static ByteBuf encode(
             ByteBufAllocator allocator, FrameKind kind, long correlation, Message message, int maxBody) {
-        MessageType type = MessageType.of(message);
-        ByteString payload = MessageType.payloadOf(message);
-        Message head = payload == null ? message : MessageType.withoutPayload(message);
-        int headLength = head.getSerializedSize();
-        int payloadLength = payload == null ? 0 : payload.size();
-        if ((long) headLength + payloadLength > maxBody) {
-            throw new FrameException(
-                    type + " of " + ((long) headLength + payloadLength) + " bytes; at most " + maxBody);
-        }
-        FrameHeader header = new FrameHeader(
-                kind, headLength + payloadLength, 0, correlation, type.code(), payload != null, headLength);
-        return finish(allocator, header, head, payload);
+        return OutgoingFrame.encode(allocator, List.of(new OutgoingFrame(kind, correlation, message, maxBody)));
     }
 
     /** Encodes a frame that carries no message; {@code body} is copied. */
@@ -50,35 +37,8 @@ public final class FrameCodec {
         ByteBuf frame = allocator.directBuffer(FrameHeader.LENGTH + header.bodyLength());
         header.write(frame);
         frame.writeBytes(body, body.readerIndex(), body.readableBytes());
-        return seal(frame);
-    }
-
-    private static ByteBuf finish(
-            ByteBufAllocator allocator, FrameHeader header, Message head, @Nullable ByteString payload) {
-        int length = FrameHeader.LENGTH + header.bodyLength();
-        ByteBuf frame = allocator.directBuffer(length, length);
-        try {
-            header.write(frame);
-            ByteBuffer body = frame.nioBuffer(FrameHeader.LENGTH, header.bodyLength());
-            CodedOutputStream out = CodedOutputStream.newInstance(body);
-            head.writeTo(out);
-            out.flush();
-            if (payload != null) {
-                payload.copyTo(body.position(header.headLength()));
-            }
-            frame.writerIndex(length);
-            return seal(frame);
-        } catch (IOException e) {
-            frame.release();
-            throw new UncheckedIOException("the message changed its length while it was encoded", e);
-        } catch (RuntimeException e) {
-            frame.release();
-            throw e;
-        }
-    }
-
-    private static ByteBuf seal(ByteBuf frame) {
-        return frame.setInt(FrameHeader.CRC_OFFSET, FrameChecksum.of(frame, 0));
+        FrameChecksum.seal(frame, 0);
+        return frame;
     }
 
     /**
@@ -91,10 +51,12 @@ public final class FrameCodec {
         MessageType type = MessageType.of(frame.header().messageType());
         Message.Builder builder = type.prototype().newBuilderForType();
         try {
-            builder.mergeFrom(CodedInputStream.newInstance(frame.head().nioBuffer()));
+            ByteBuf body = frame.body();
+            int headLength = frame.header().headLength();
+            builder.mergeFrom(CodedInputStream.newInstance(body.nioBuffer(body.readerIndex(), headLength)));
             if (frame.header().hasPayload()) {
-                MessageType.setPayload(
-                        builder, UnsafeByteOperations.unsafeWrap(frame.payload().nioBuffer()));
+                ByteBuffer payload = body.nioBuffer(body.readerIndex() + headLength, body.readableBytes() - headLength);
+                MessageType.setPayload(builder, UnsafeByteOperations.unsafeWrap(payload));
             }
             Message message = builder.build();
             if (message instanceof AppendEntriesRequest append) {

@@ -13,6 +13,7 @@ import io.raftmq.store.transport.frame.FrameHeader;
 import io.raftmq.store.transport.frame.FrameKind;
 import io.raftmq.store.transport.frame.Hello;
 import io.raftmq.store.transport.frame.MessageType;
+import io.raftmq.store.transport.frame.OutgoingFrame;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -156,8 +157,8 @@ public final class InboundLink implements FrameHandler.Owner {
         if (closed) {
             return;
         }
-        ByteBuf frame = FrameCodec.encode(
-                Sockets.ALLOCATOR, FrameKind.RESPONSE, request.correlation(), response, settings.maxBody());
+        OutgoingFrame frame =
+                new OutgoingFrame(FrameKind.RESPONSE, request.correlation(), response, settings.maxBody());
         if (!outbox.offer(frame, null, MessageType.of(response).urgencyOf(response))) {
             log.warn("[{}] {} is not reading its responses: closing the connection", settings.self(), this);
             Sockets.close(channel);

@@ -2,16 +2,15 @@ package io.raftmq.store.transport.net;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.Message;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.threads.Periodic;
-import io.raftmq.store.transport.frame.FrameCodec;
 import io.raftmq.store.transport.frame.FrameException;
 import io.raftmq.store.transport.frame.FrameKind;
 import io.raftmq.store.transport.frame.MessageType;
+import io.raftmq.store.transport.frame.OutgoingFrame;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -99,16 +98,16 @@ final class PeerLink implements PeerConnection.Owner {
      */
     void call(Message request, boolean first, long timeoutMillis, Executor executor, Reply reply)
             throws RemotingException {
-        lastUsedNanos = System.nanoTime();
+        long now = System.nanoTime();
+        lastUsedNanos = now;
         refuseIfDown();
         MessageType type = MessageType.of(request);
         long correlation = lastCorrelation.incrementAndGet();
-        ByteBuf frame = encode(correlation, request);
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        Call call = new Call(
-                correlation, ConnectionSettings.costOf(frame.readableBytes()), deadline, executor, fallback, reply);
+        OutgoingFrame frame = frame(correlation, request);
+        long deadline = now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        Call call =
+                new Call(correlation, ConnectionSettings.costOf(frame.length()), deadline, executor, fallback, reply);
         if (!pending.register(call)) {
-            frame.release();
             throw new RemotingException(
                     "more than " + settings.maxUnansweredBytes() + " bytes are in flight to " + peer + "; retry later");
         }
@@ -117,7 +116,7 @@ final class PeerLink implements PeerConnection.Owner {
                     && pending.withdraw(call)) {
                 throw new RemotingException("the send queue to " + peer + " is full; retry later");
             }
-            connectInBackground();
+            connectIfIdle();
         } catch (RejectedExecutionException closing) {
             state = State.CLOSED;
         }
@@ -126,9 +125,9 @@ final class PeerLink implements PeerConnection.Owner {
         }
     }
 
-    private ByteBuf encode(long correlation, Message request) throws RemotingException {
+    private OutgoingFrame frame(long correlation, Message request) throws RemotingException {
         try {
-            return FrameCodec.encode(Sockets.ALLOCATOR, FrameKind.REQUEST, correlation, request, settings.maxBody());
+            return new OutgoingFrame(FrameKind.REQUEST, correlation, request, settings.maxBody());
         } catch (FrameException tooLong) {
             throw new RemotingException(tooLong.getMessage(), tooLong);
         }
@@ -167,6 +166,10 @@ final class PeerLink implements PeerConnection.Owner {
     /** Begins to connect, if it never did, and counts as use. Any thread. */
     void connectInBackground() {
         lastUsedNanos = System.nanoTime();
+        connectIfIdle();
+    }
+
+    private void connectIfIdle() {
         if (state != State.IDLE) {
             return;
         }

@@ -44,7 +44,7 @@ class NodeNetworkTest {
     void entriesThatGoFirstOvertakeQueuedOnes() throws Exception {
         CompletableFuture<Integer> firstBytes = new CompletableFuture<>();
         NodeAddress server = listen((from, frame) -> {
-            firstBytes.complete(frame.payload().readableBytes());
+            firstBytes.complete(frame.body().readableBytes() - frame.header().headLength());
             TestNetworks.answer(from, frame);
         });
         NodeNetwork client = open("c");
