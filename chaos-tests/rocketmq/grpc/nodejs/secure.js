@@ -23,3 +23,19 @@ it('uses TLS and signs its calls', async test => {
   assert.deepEqual(bodies(received), ['signed']);
   await consumer.ack(received[0]);
 });
+
+it('stays within its namespace and the grants for it', async test => {
+  const sessionCredentials = { accessKey: 'shop', accessSecret: process.env.RAFTMQ_SIGNING_SECRET };
+  const clients = new Clients(test, 'secure', { sslEnabled: true, sessionCredentials, namespace: 'prod' });
+  const consumer = await clients.simple();
+  const send = async namespace => (await clients.producer({ topic: undefined, namespace })).send(clients.message(`of ${namespace}`));
+
+  await assert.rejects(send('test'), { code: Code.FORBIDDEN });
+  await send('');
+  await send('prod');
+  const received = await receive(consumer, 1);
+
+  assert.deepEqual(bodies(received), ['of prod']);
+  assert.equal(received[0].topic, clients.topic);
+  await consumer.ack(received[0]);
+});

@@ -1,6 +1,7 @@
 package io.raftmq.broker.config;
 
 import io.raftmq.client.wire.Printable;
+import io.raftmq.client.wire.text.Booleans;
 import io.raftmq.client.wire.text.ValueException;
 import io.raftmq.meta.model.Release;
 import java.util.EnumMap;
@@ -50,6 +51,7 @@ public final class LiveKeys {
 
     public static boolean isLive(String key) {
         return isLogLevel(key)
+                || key.equals(Setting.ROCKETMQ_NAMESPACES.key())
                 || key.equals(Setting.DISK_FULL_POLICY.key())
                 || key.equals(Setting.DEFAULTS_RELEASE.key())
                 || Setting.of(key).filter(NUMBERS::containsKey).isPresent();
@@ -88,6 +90,8 @@ public final class LiveKeys {
             return oneOf(key, text, LEVELS);
         } else if (key.equals(Setting.DISK_FULL_POLICY.key())) {
             return oneOf(key, text, DISK_POLICIES);
+        } else if (key.equals(Setting.ROCKETMQ_NAMESPACES.key())) {
+            return flag(key, text);
         } else if (key.equals(Setting.DEFAULTS_RELEASE.key())) {
             return oneOf(key, text, RELEASES);
         }
@@ -108,6 +112,14 @@ public final class LiveKeys {
             throw refusal(key, "must be at least 1MiB, or 0 for no limit");
         }
         return setting.kind().text(number);
+    }
+
+    private static String flag(String key, String text) throws ConfigException {
+        try {
+            return String.valueOf(Booleans.parse(text.strip()));
+        } catch (ValueException e) {
+            throw refusal(key, String.valueOf(e.getMessage()));
+        }
     }
 
     private static String oneOf(String key, String text, List<String> choices) throws ConfigException {

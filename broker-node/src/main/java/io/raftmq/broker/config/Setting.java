@@ -294,6 +294,11 @@ public enum Setting {
             ValueKind.BOOLEAN,
             "false",
             "Answer unsigned route requests even with access=require, as RocketMQ's name server does. The Go client's pull consumer and admin client need it. Anyone can then learn the nodes' addresses and the queue count of a topic that they name."),
+    ROCKETMQ_NAMESPACES(
+            "rocketmq.namespaces",
+            ValueKind.BOOLEAN,
+            "false",
+            "Keep the namespaces of gRPC clients apart, by naming their topics and groups NAMESPACE%NAME, and refuse classic clients that use setNamespaceV2. Takes effect from feature level 5, and must be the same on all nodes."),
     ROCKETMQ_DEFAULT_REQUEST_MODE(
             "rocketmq.default-request-mode",
             ValueKind.TEXT,

@@ -3,6 +3,7 @@ package io.raftmq.broker.config;
 import io.raftmq.client.wire.proto.ConfigEntry;
 import io.raftmq.client.wire.proto.ConfigOrigin;
 import io.raftmq.client.wire.proto.ConfigOverride;
+import io.raftmq.client.wire.text.Booleans;
 import io.raftmq.meta.model.ClusterOrigin;
 import io.raftmq.meta.model.Release;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ public final class SettingsInForce {
 
     private final Map<String, ConfigEntry> entries;
     private final List<String> problems = new ArrayList<>();
+    private final boolean separatesNamespaces;
 
     /** An override that is not valid on this node is left out, so that none can keep the node from running. */
     SettingsInForce(BrokerConfig config, ScaledDefaults machine, List<ConfigOverride> overrides) {
@@ -37,6 +39,8 @@ public final class SettingsInForce {
                 Setting.NET_MAX_CONNECTIONS_PER_ADDRESS,
                 ScaledDefaults.connectionsPerAddress(number(Setting.NET_MAX_CONNECTIONS)));
         raiseDefault(Setting.SCRUB_RATE, machine.scrubRate());
+        ConfigEntry namespaces = entries.get(Setting.ROCKETMQ_NAMESPACES.key());
+        separatesNamespaces = namespaces != null && Booleans.parse(namespaces.getValue());
         long trim = number(Setting.DISK_TRIM_PERCENT);
         long refuse = number(Setting.DISK_REFUSE_PERCENT);
         if (refuse < trim && !overrides.isEmpty()) {
@@ -83,6 +87,11 @@ public final class SettingsInForce {
 
     public int integer(Setting setting) {
         return (int) number(setting);
+    }
+
+    /** The value of {@code rocketmq.namespaces}. */
+    public boolean separatesNamespaces() {
+        return separatesNamespaces;
     }
 
     /** Whether {@code disk.full.policy} lets unconsumed messages be deleted. */

@@ -11,6 +11,9 @@ public record SettingOverride(int node, String key, String value) {
     /** A backup holds this override, because it decides whether messages are kept. */
     public static final SettingOverride KEEP_UNCONSUMED = new SettingOverride(ALL_NODES, "disk.full.policy", "refuse");
 
+    /** A backup holds this one too, because it decides which topics clients reach. */
+    public static final SettingOverride NAMESPACES = new SettingOverride(ALL_NODES, "rocketmq.namespaces", "true");
+
     /** Its key in the image. */
     public String id() {
         return node + ":" + key;

@@ -133,6 +133,9 @@ public final class FeatureLevel {
     /** From here on a cluster stamps its object store, and so notices a copy of itself or of the store. */
     public static final int STORE_OWNER = 5;
 
+    /** From here on the namespaces of RocketMQ's gRPC clients can be kept apart. */
+    public static final int NAMESPACES = 5;
+
     /** From here on nodes can have a site, and a second site can keep standby copies. */
     public static final int SITES = 4;
 

@@ -169,6 +169,8 @@ final class BackupRules {
                     .setDefaultPartitions(image.settings().defaultPartitions())
                     .setKeepsUnconsumed(SettingOverride.KEEP_UNCONSUMED.equals(
                             image.overrides().get(SettingOverride.KEEP_UNCONSUMED.id())))
+                    .setSeparatesNamespaces(
+                            SettingOverride.NAMESPACES.equals(image.overrides().get(SettingOverride.NAMESPACES.id())))
                     .setDefaultsRelease(ClusterOrigin.defaults(image).version())
                     .setDeadLetterRetentionMs(image.settings().deadLetterRetentionMs())
                     .setUsers(image.users().size()));

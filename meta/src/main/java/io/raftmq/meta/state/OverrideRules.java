@@ -34,6 +34,12 @@ final class OverrideRules {
                     node,
                     Bounds.id("a key", change.getKey()),
                     change.hasValue() ? Bounds.id("a value", change.getValue()) : "");
+            if (change.hasValue() && wanted.key().equals(SettingOverride.NAMESPACES.key())) {
+                Bounds.level(wanted.key(), FeatureLevel.NAMESPACES, image);
+                Bounds.check(
+                        node == SettingOverride.ALL_NODES,
+                        wanted.key() + " must be the same on all nodes; leave out --node");
+            }
             SettingOverride now = image.overrides().get(wanted.id());
             if (!wanted.value().equals(now == null ? "" : now.value())) {
                 records.add(MetaRecord.newBuilder()

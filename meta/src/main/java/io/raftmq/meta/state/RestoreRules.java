@@ -82,6 +82,9 @@ final class RestoreRules {
         if (backup.getKeepsUnconsumed() && !image.overrides().containsKey(SettingOverride.KEEP_UNCONSUMED.id())) {
             records.addRecordsBuilder().setOverrideChanged(OverrideValues.of(SettingOverride.KEEP_UNCONSUMED));
         }
+        if (backup.getSeparatesNamespaces() && !image.overrides().containsKey(SettingOverride.NAMESPACES.id())) {
+            records.addRecordsBuilder().setOverrideChanged(OverrideValues.of(SettingOverride.NAMESPACES));
+        }
         records.addAllRecords(DefaultsRules.restoreOrigin(image, backup));
         records.addAllRecords(DefaultsRules.keepDeadLettersFor(
                 Changes.preview(image, records.getRecordsList()), backup.getDeadLetterRetentionMs()));

@@ -16,6 +16,7 @@ import io.raftmq.broker.metrics.HiddenRefusals;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.client.wire.scram.ClusterKey;
+import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.EventLoops;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,36 @@ public record GatewayServices(
         PeerLinks links,
         EventLoops loops,
         LongSupplier clock,
-        HiddenRefusals refusals) {
+        HiddenRefusals refusals,
+        NamespaceClashes namespaceClashes) {
+    public GatewayServices(
+            BrokerConfig config,
+            LiveSettings settings,
+            BrokerApi api,
+            Access access,
+            WireServer server,
+            PeerLinks links,
+            EventLoops loops,
+            LongSupplier clock,
+            HiddenRefusals refusals) {
+        this(
+                config,
+                settings,
+                api,
+                access,
+                server,
+                links,
+                loops,
+                clock,
+                refusals,
+                new NamespaceClashes(refusals::report, System::nanoTime));
+    }
+
+    /** Whether {@code rocketmq.namespaces} is in force. */
+    public boolean separatesNamespaces() {
+        return settings.current().separatesNamespaces() && api.image().featureLevel() >= FeatureLevel.NAMESPACES;
+    }
+
     public ReleaseDefaults defaults() {
         return settings.defaults(api.image());
     }

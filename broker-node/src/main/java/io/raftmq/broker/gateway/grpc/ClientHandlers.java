@@ -12,7 +12,6 @@ import io.raftmq.broker.gateway.grpc.proto.ClientType;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.HeartbeatRequest;
 import io.raftmq.broker.gateway.grpc.proto.NotifyClientTerminationRequest;
-import io.raftmq.broker.gateway.grpc.proto.Resource;
 import io.raftmq.broker.gateway.grpc.proto.Settings;
 import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
 import io.raftmq.broker.gateway.grpc.proto.Subscription;
@@ -61,7 +60,7 @@ final class ClientHandlers {
         }
         return request.getGroup().getName().isEmpty() || request.getClientType() == ClientType.PRODUCER
                 ? CompletableFuture.completedFuture(Statuses.ONLY_OK)
-                : client.requireGroup(Names.group(request.getGroup())).thenApply(allowed -> Statuses.ONLY_OK);
+                : client.requireGroup(client.names().group(request.getGroup())).thenApply(allowed -> Statuses.ONLY_OK);
     }
 
     private static CompletableFuture<StatusOnly> terminate(Client client) {
@@ -96,7 +95,9 @@ final class ClientHandlers {
         Client client = stream.client();
         RoutedTopics.of(client).markProducer();
         Publisher publisher = Publisher.of(client);
-        settings.getPublishing().getTopicsList().forEach(topic -> publisher.declare(Names.topic(topic)));
+        settings.getPublishing()
+                .getTopicsList()
+                .forEach(topic -> publisher.declare(client.names().topic(topic)));
 
         stream.write(ClientSettings.ofProducer(
                 settings, client.server().node().config().net().maxFrameBytes()));
@@ -106,12 +107,12 @@ final class ClientHandlers {
     /** A consumer whose subscription is refused still starts. Its receives report why. */
     private static CompletableFuture<Void> consumer(Rpc stream, Settings settings) {
         Client client = stream.client();
-        String group = Names.group(settings.getSubscription().getGroup());
+        String group = client.names().group(settings.getSubscription().getGroup());
         return client.requireGroup(group).thenCompose(allowed -> {
             Map<String, String> filters = filters(client, settings);
             GroupMember member = GroupMember.of(client, group);
             List<String> named = settings.getSubscription().getSubscriptionsList().stream()
-                    .map(entry -> entry.getTopic().getName())
+                    .map(entry -> client.names().topic(entry.getTopic()))
                     .toList();
             client.role(DuplicateIds.class, DuplicateIds::new).declared(group, settings);
             CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
@@ -142,7 +143,7 @@ final class ClientHandlers {
         Map<String, String> filters = new HashMap<>();
         int left = settings.getSubscription().getSubscriptionsCount();
         for (SubscriptionEntry entry : settings.getSubscription().getSubscriptionsList()) {
-            String topic = Names.topic(entry.getTopic());
+            String topic = client.names().topic(entry.getTopic());
             try {
                 String filter =
                         Names.filter(entry.getExpression(), client.image().featureLevel());
@@ -160,7 +161,8 @@ final class ClientHandlers {
 
     private static void report(Client client, Settings settings, String topic, @Nullable Throwable thrown) {
         if (thrown != null) {
-            RefusalReports.report(client, settings.getSubscription().getGroup().getName(), topic, thrown);
+            RefusalReports.report(
+                    client, client.names().unchecked(settings.getSubscription().getGroup()), topic, thrown);
         }
     }
 
@@ -179,10 +181,7 @@ final class ClientHandlers {
             asked = Settings.newBuilder()
                     .setClientType(settings.getClientType())
                     .setSubscription(Subscription.newBuilder()
-                            .setGroup(Resource.newBuilder()
-                                    .setName(settings.getSubscription()
-                                            .getGroup()
-                                            .getName())))
+                            .setGroup(Names.echo(settings.getSubscription().getGroup())))
                     .build();
             Rpc stream = client.telemetry();
             if (stream != null) {
@@ -199,7 +198,8 @@ final class ClientHandlers {
         }
 
         private GroupSettings current() {
-            return client.image().settingsOf(asked.getSubscription().getGroup().getName());
+            return client.image()
+                    .settingsOf(client.names().unchecked(asked.getSubscription().getGroup()));
         }
     }
 }

@@ -10,18 +10,18 @@ import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.record.FeatureLevel;
 
-/** Checks the names and filters in a request. Namespaces are ignored, as in RocketMQ. */
+/** Checks the names and filters in a request. */
 public final class Names {
     private static final int MAX_CHARS = SystemTopic.MAX_NAME_CHARS;
 
     private Names() {}
 
-    public static String topic(Resource topic) {
-        return checked(topic.getName(), SystemTopic.maxChars(topic.getName()), "topic", Code.ILLEGAL_TOPIC);
+    public static String topic(String topic) {
+        return checked(topic, SystemTopic.maxChars(topic), "topic", Code.ILLEGAL_TOPIC);
     }
 
-    public static String group(Resource group) {
-        return checked(group.getName(), MAX_CHARS, "consumer group", Code.ILLEGAL_CONSUMER_GROUP);
+    public static String group(String group) {
+        return checked(group, MAX_CHARS, "consumer group", Code.ILLEGAL_CONSUMER_GROUP);
     }
 
     /** A checked name for a response, without whatever else the client put into it. */

@@ -5,7 +5,6 @@ import io.raftmq.broker.gateway.common.lease.LeaseCalls;
 import io.raftmq.broker.gateway.common.lease.Source;
 import io.raftmq.broker.gateway.common.lease.Sources;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
-import io.raftmq.broker.gateway.grpc.codec.Names;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
@@ -23,6 +22,7 @@ import io.raftmq.broker.gateway.grpc.proto.Status;
 import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
 import io.raftmq.broker.gateway.grpc.route.Topics;
 import io.raftmq.broker.gateway.grpc.session.Client;
+import io.raftmq.broker.gateway.grpc.session.ClientNames;
 import io.raftmq.broker.gateway.grpc.session.Methods;
 import io.raftmq.broker.gateway.grpc.session.RefusalReports;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
@@ -52,13 +52,17 @@ public final class ConsumeHandlers {
         Client client = rpc.client();
         return CompletableFuture.completedFuture(request)
                 .thenCompose(same -> {
+                    ClientNames names = client.names();
+                    String topic = names.topic(request.getMessageQueue().getTopic());
+                    String group = names.group(request.getGroup());
                     ReceiveTerms terms = ReceiveTerms.of(
                             request,
+                            topic,
+                            group,
                             rpc.remainingMs(Long.MAX_VALUE),
                             client.image().featureLevel());
                     return client.requireGroup(terms.group())
-                            .thenCompose(allowed ->
-                                    Topics.requireReceive(client, terms.topic().getName()))
+                            .thenCompose(allowed -> Topics.requireReceive(client, topic))
                             .thenCompose(allowed ->
                                     new ReceiveCall(rpc, GroupMember.of(client, terms.group()), terms).run());
                 })
@@ -66,8 +70,9 @@ public final class ConsumeHandlers {
                     if (thrown != null && request.getAutoRenew()) {
                         RefusalReports.report(
                                 client,
-                                request.getGroup().getName(),
-                                request.getMessageQueue().getTopic().getName(),
+                                client.names().unchecked(request.getGroup()),
+                                client.names()
+                                        .unchecked(request.getMessageQueue().getTopic()),
                                 thrown);
                     }
                 });
@@ -77,7 +82,7 @@ public final class ConsumeHandlers {
         if (request.getEntriesCount() < 1 || request.getEntriesCount() > MAX_ACKS) {
             throw new StatusException(Code.BAD_REQUEST, "an ack must have 1 to " + MAX_ACKS + " entries");
         }
-        String topic = Names.topic(request.getTopic());
+        String topic = rpc.client().names().topic(request.getTopic());
         return member(rpc, request.getGroup()).thenCompose(member -> {
             List<CompletableFuture<Status>> results = new ArrayList<>(request.getEntriesCount());
             for (AckMessageEntry entry : request.getEntriesList()) {
@@ -116,7 +121,7 @@ public final class ConsumeHandlers {
      */
     private static CompletableFuture<ChangeInvisibleDurationResponse> changeInvisible(
             Rpc rpc, ChangeInvisibleDurationRequest request) {
-        String topic = Names.topic(request.getTopic());
+        String topic = rpc.client().names().topic(request.getTopic());
         return member(rpc, request.getGroup())
                 .thenCompose(member -> {
                     Handle handle = Handle.receipt(request.getReceiptHandle(), member.group());
@@ -140,7 +145,7 @@ public final class ConsumeHandlers {
     }
 
     private static CompletableFuture<StatusOnly> deadLetter(Rpc rpc, ForwardMessageToDeadLetterQueueRequest request) {
-        String topic = Names.topic(request.getTopic());
+        String topic = rpc.client().names().topic(request.getTopic());
         return member(rpc, request.getGroup())
                 .thenCompose(member -> change(
                         member,
@@ -152,7 +157,7 @@ public final class ConsumeHandlers {
     }
 
     private static CompletableFuture<GroupMember> member(Rpc rpc, Resource resource) {
-        String group = Names.group(resource);
+        String group = rpc.client().names().group(resource);
         return rpc.client().requireGroup(group).thenApply(allowed -> GroupMember.of(rpc.client(), group));
     }
 

@@ -4,6 +4,7 @@ import io.raftmq.broker.gateway.common.lease.Leased;
 import io.raftmq.broker.gateway.common.lease.Source;
 import io.raftmq.broker.gateway.grpc.codec.DeliveredMessages;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
+import io.raftmq.broker.gateway.grpc.codec.Namespaces;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
 import io.raftmq.broker.gateway.grpc.proto.DeadLetterQueue;
@@ -27,9 +28,9 @@ record Delivery(List<byte[]> frames, BitSet lanes) {
     private static final Comparator<ReceiveMessageResponse> BY_PRIORITY = Comparator.comparingInt(
             each -> -each.getMessage().getSystemProperties().getPriority());
 
-    static Delivery of(ReceiveTerms terms, Leased leased) {
+    static Delivery of(ReceiveTerms terms, String namespace, Leased leased) {
         Source source = leased.source();
-        DeliveredMessages messages = new DeliveredMessages(terms.topic(), source.topicUid(), source.partition());
+        DeliveredMessages messages = new DeliveredMessages(terms.named(), source.topicUid(), source.partition());
         Handle.Kind kind = terms.isPush() ? Handle.Kind.PUSH_RECEIPT : Handle.Kind.SIMPLE_RECEIPT;
         Delivery delivery = new Delivery(new ArrayList<>(), new BitSet());
         List<ReceiveMessageResponse> responses = new ArrayList<>();
@@ -44,8 +45,9 @@ record Delivery(List<byte[]> frames, BitSet lanes) {
                 system.setInvisibleDuration(ProtoTimes.duration(terms.invisibleMs()));
             }
             if (!source.deadLettersOf().isEmpty()) {
-                system.setDeadLetterQueue(
-                        DeadLetterQueue.newBuilder().setTopic(leased.topic()).setMessageId(system.getMessageId()));
+                system.setDeadLetterQueue(DeadLetterQueue.newBuilder()
+                        .setTopic(Namespaces.strip(namespace, leased.topic()))
+                        .setMessageId(system.getMessageId()));
             }
             if (system.hasMessageGroup()) {
                 delivery.lanes.set(index);

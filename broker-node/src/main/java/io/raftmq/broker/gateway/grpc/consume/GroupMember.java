@@ -77,7 +77,7 @@ public final class GroupMember implements Client.Role {
 
     /** After {@code subscribe()} has changed a filter, a push consumer keeps naming the old one. Only its settings have the new one. */
     String filterFor(ReceiveTerms terms) {
-        String topic = terms.topic().getName();
+        String topic = terms.topic();
         PushFilter known = pushFilters.get(topic);
         if (known != null && known.named.equals(terms.filter())) {
             return known.current;
@@ -102,7 +102,7 @@ public final class GroupMember implements Client.Role {
 
     /** For a push consumer's queue. Beyond the limit, nothing is remembered from one receive to the next. */
     ClientCache cache(ReceiveTerms terms) {
-        Queue queue = new Queue(terms.topic().getName(), terms.queue());
+        Queue queue = new Queue(terms.topic(), terms.queue());
         return caches.size() < MAX_CACHES || caches.containsKey(queue)
                 ? caches.computeIfAbsent(queue, added -> new ClientCache())
                 : new ClientCache();
@@ -110,13 +110,13 @@ public final class GroupMember implements Client.Role {
 
     void delivered(ReceiveTerms terms, Runnable handBack) {
         if (client.isJava() && !terms.attemptId().isEmpty()) {
-            attempts.put(new Queue(terms.topic().getName(), terms.queue()), new Attempt(terms.attemptId(), handBack));
+            attempts.put(new Queue(terms.topic(), terms.queue()), new Attempt(terms.attemptId(), handBack));
         }
     }
 
     /** Java's client repeats the id if its last call timed out, and so has not got those messages. */
     void handBackIfRepeated(ReceiveTerms terms) {
-        Queue queue = new Queue(terms.topic().getName(), terms.queue());
+        Queue queue = new Queue(terms.topic(), terms.queue());
         Attempt last = attempts.get(queue);
         if (last != null && last.id.equals(terms.attemptId())) {
             attempts.remove(queue);

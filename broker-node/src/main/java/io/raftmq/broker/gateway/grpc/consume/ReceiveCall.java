@@ -62,7 +62,7 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
                 member.filterFor(terms), maxMessages, onePerGroup, pausedMs, rpc.remainingMs(Long.MAX_VALUE));
         Receive receive = member.consumer().receive(demand, rpc::isOpen, rpc.memory());
         if (!terms.isPush() && rpc.client().isJava()) {
-            member.consumer().countTurn(terms.topic().getName());
+            member.consumer().countTurn(terms.topic());
         }
         rpc.onCancel(receive::cancel);
         rpc.onStop(receive::cancel);
@@ -101,14 +101,15 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
 
     /** If this fails, the leases run out and count as attempts, so a corrupt batch ends as dead letters. */
     private CompletableFuture<Delivery> encode(Leased leased) {
+        String namespace = rpc.client().names().namespace();
         if (leased.isSmall()) {
-            return CompletableFuture.completedFuture(Delivery.of(terms, leased));
+            return CompletableFuture.completedFuture(Delivery.of(terms, namespace, leased));
         }
 
         return rpc.client()
                 .server()
                 .workers()
-                .run(() -> Delivery.of(terms, leased), rpc.client().loop());
+                .run(() -> Delivery.of(terms, namespace, leased), rpc.client().loop());
     }
 
     private void deliver(Leased leased, Delivery delivery) {

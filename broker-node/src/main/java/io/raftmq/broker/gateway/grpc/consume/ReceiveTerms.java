@@ -13,11 +13,13 @@ import java.util.Map;
 /**
  * A checked ReceiveMessage request.
  *
+ * @param named the topic as the client names it
  * @param queue tells apart the concurrent receives of a push consumer; each covers all partitions
  * @param invisibleMs of a simple consumer
  */
 record ReceiveTerms(
-        Resource topic,
+        Resource named,
+        String topic,
         String group,
         String filter,
         boolean isPush,
@@ -43,10 +45,9 @@ record ReceiveTerms(
     private static final long MAX_OVERTIME_MS = 20_000;
 
     /** @param deadlineMs the time left until the client gives up */
-    static ReceiveTerms of(ReceiveMessageRequest request, long deadlineMs, int featureLevel) {
-        Resource topic = request.getMessageQueue().getTopic();
-        Names.topic(topic);
-        String group = Names.group(request.getGroup());
+    static ReceiveTerms of(
+            ReceiveMessageRequest request, String topic, String group, long deadlineMs, int featureLevel) {
+
         if (request.getBatchSize() < 1) {
             throw new StatusException(Code.BAD_REQUEST, "the batch size must be at least 1");
         }
@@ -61,7 +62,8 @@ record ReceiveTerms(
         }
         boolean push = request.getAutoRenew();
         return new ReceiveTerms(
-                Names.echo(topic),
+                Names.echo(request.getMessageQueue().getTopic()),
+                topic,
                 group,
                 Names.filter(request.getFilterExpression(), featureLevel),
                 push,
@@ -86,7 +88,7 @@ record ReceiveTerms(
         long leftMs = Math.max(0, waitMs - pausedMs);
         long overtimeMs = Math.max(0, Math.min(MAX_OVERTIME_MS, deadlineMs - MARGIN_MS - leftMs));
         return new Demand(
-                Map.of(topic.getName(), currentFilter),
+                Map.of(topic, currentFilter),
                 maxMessages,
                 onePerGroup ? 1 : batchSize,
                 isPush() ? Demand.RENEWED : invisibleMs,

@@ -55,7 +55,7 @@ public final class RouteHandlers {
     }
 
     private CompletableFuture<QueryRouteResponse> route(Rpc rpc, QueryRouteRequest request) {
-        String topic = Names.topic(request.getTopic());
+        String topic = rpc.client().names().topic(request.getTopic());
         AddressSets sets = addressSets(rpc.client(), request.getEndpoints());
         return Topics.requireVisible(rpc.client(), topic)
                 .thenCompose(visible -> RoutedTopics.of(rpc.client()).add(topic))
@@ -73,7 +73,7 @@ public final class RouteHandlers {
      */
     private List<MessageQueue> routeQueues(Client client, QueryRouteRequest request, AddressSets sets) {
         boolean unordered = client.image()
-                .topic(Names.topic(request.getTopic()))
+                .topic(client.names().topic(request.getTopic()))
                 .filter(topic -> nodes.sends().isOnlyUnordered(topic.uid()))
                 .isPresent();
         List<List<Integer>> readable = sets.elsewhere();
@@ -107,8 +107,8 @@ public final class RouteHandlers {
      */
     private CompletableFuture<QueryAssignmentResponse> assignment(Rpc rpc, QueryAssignmentRequest request) {
         Client client = rpc.client();
-        String topic = Names.topic(request.getTopic());
-        String group = Names.group(request.getGroup());
+        String topic = rpc.client().names().topic(request.getTopic());
+        String group = rpc.client().names().group(request.getGroup());
         AddressSets sets = addressSets(rpc.client(), request.getEndpoints());
         return client.requireGroup(group)
                 .thenCompose(allowed -> Topics.requireReceive(client, topic))

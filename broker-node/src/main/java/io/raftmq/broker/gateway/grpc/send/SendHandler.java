@@ -10,7 +10,6 @@ import io.raftmq.broker.gateway.common.LeaderWait;
 import io.raftmq.broker.gateway.common.MessageSender;
 import io.raftmq.broker.gateway.common.Send;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
-import io.raftmq.broker.gateway.grpc.codec.Names;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.codec.SentMessages;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
@@ -65,9 +64,9 @@ final class SendHandler {
             throw new StatusException(Code.BAD_REQUEST, "a send must have 1 to " + MAX_MESSAGES + " messages");
         }
         Message first = messages.get(0);
-        String name = Names.topic(first.getTopic());
+        String name = rpc.client().names().topic(first.getTopic());
         for (Message other : messages.subList(1, messages.size())) {
-            if (!other.getTopic().getName().equals(name)
+            if (!rpc.client().names().unchecked(other.getTopic()).equals(name)
                     || !other.getSystemProperties()
                             .getMessageGroup()
                             .equals(first.getSystemProperties().getMessageGroup())) {

@@ -7,7 +7,6 @@ import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.MessageSender;
 import io.raftmq.broker.gateway.common.Resolution;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
-import io.raftmq.broker.gateway.grpc.codec.Names;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
 import io.raftmq.broker.gateway.grpc.proto.Code;
@@ -56,7 +55,7 @@ public final class SendHandlers {
                                 rpc.client(),
                                 Refusal.Kind.TRANSACTION,
                                 "",
-                                request.getTopic().getName(),
+                                rpc.client().names().unchecked(request.getTopic()),
                                 String.valueOf(Futures.cause(thrown).getMessage()));
                     }
                 }));
@@ -64,7 +63,7 @@ public final class SendHandlers {
 
     /** Success means that the message is never delivered. */
     private static CompletableFuture<RecallMessageResponse> recall(Rpc rpc, RecallMessageRequest request) {
-        String name = Names.topic(request.getTopic());
+        String name = rpc.client().names().topic(request.getTopic());
         return Topics.sentTo(rpc.client(), name)
                 .thenCompose(topic -> {
                     Handle handle = issuedBy(topic, Handle.recall(request.getRecallHandle(), name), Code.BAD_REQUEST);
@@ -92,7 +91,7 @@ public final class SendHandlers {
 
     private static CompletableFuture<StatusOnly> endTransaction(
             MessageSender sender, SendSettings settings, Rpc rpc, EndTransactionRequest request) {
-        String name = Names.topic(request.getTopic());
+        String name = rpc.client().names().topic(request.getTopic());
         return Topics.sentTo(rpc.client(), name).thenCompose(topic -> {
             Handle handle =
                     issuedBy(topic, Handle.transaction(request.getTransactionId(), name), Code.INVALID_TRANSACTION_ID);

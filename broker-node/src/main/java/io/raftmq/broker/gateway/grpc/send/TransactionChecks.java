@@ -195,9 +195,10 @@ public final class TransactionChecks implements AutoCloseable {
         if (from == taken.checks().size()) {
             return CompletableFuture.completedFuture(from);
         }
+        Resource named = stream.client().names().toClient(topic.name());
         return server.workers()
                 .run(
-                        () -> commands(topic, partition, taken, from),
+                        () -> commands(topic, named, partition, taken, from),
                         stream.client().loop())
                 .thenCompose(commands -> {
                     int next = from + commands.size();
@@ -228,9 +229,9 @@ public final class TransactionChecks implements AutoCloseable {
         var unused = stream.client().later(READ_POLL_MS, () -> awaitRead(stream, unsent, read, leftMs - READ_POLL_MS));
     }
 
-    private static List<TelemetryCommand> commands(Topic topic, int partition, TakenChecks taken, int from) {
-        DeliveredMessages messages = new DeliveredMessages(
-                Resource.newBuilder().setName(topic.name()).build(), topic.uid(), partition);
+    private static List<TelemetryCommand> commands(
+            Topic topic, Resource named, int partition, TakenChecks taken, int from) {
+        DeliveredMessages messages = new DeliveredMessages(named, topic.uid(), partition);
         List<TelemetryCommand> commands = new ArrayList<>();
         long bytes = 0;
         for (int i = from; i < taken.checks().size() && bytes < WRITE_BYTES; i++) {

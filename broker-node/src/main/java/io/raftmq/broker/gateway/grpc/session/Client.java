@@ -39,6 +39,7 @@ public final class Client implements LeaseClient {
     private final GrpcConnection connection;
     private final String id;
     private final String software;
+    private final ClientNames names;
     private final Map<Class<?>, Role> roles = new LinkedHashMap<>();
     private LocalCaller caller;
     private volatile @Nullable Principal user;
@@ -60,17 +61,22 @@ public final class Client implements LeaseClient {
         default void close() {}
     }
 
-    Client(GrpcConnection connection, String id, String software, @Nullable Principal user) {
+    Client(GrpcConnection connection, String id, String software, String namespace, @Nullable Principal user) {
         this.connection = connection;
         this.id = id;
         this.software = software;
         this.user = user;
         this.caller = newCaller(() -> true);
+        this.names = new ClientNames(this, namespace);
     }
 
     @Override
     public String id() {
         return id;
+    }
+
+    public ClientNames names() {
+        return names;
     }
 
     public boolean isPython() {
@@ -204,6 +210,10 @@ public final class Client implements LeaseClient {
 
     public boolean maySendTo(String topic) {
         return has(Rights::maySendTo, topic);
+    }
+
+    boolean maySee(String topic) {
+        return has(Rights::maySee, topic);
     }
 
     private boolean has(BiPredicate<Rights, String> permission, String name) {

@@ -32,6 +32,7 @@ final class GrpcConnection {
     private static final Metadata.Key<String> CLIENT_ID = header("x-mq-client-id");
     private static final Metadata.Key<String> LANGUAGE = header("x-mq-language");
     private static final Metadata.Key<String> VERSION = header("x-mq-client-version");
+    private static final Metadata.Key<String> NAMESPACE = header("x-mq-namespace");
     private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
     private static final Metadata.Key<String> DATE_TIME = header("x-mq-date-time");
     private static final int LOGIN_SECONDS = 10;
@@ -130,6 +131,9 @@ final class GrpcConnection {
         }
         String key = user == null ? id : user.name() + '\n' + id;
         Client client = clients.get(key);
+        if (client != null && client.names().isOutdated()) {
+            client.close();
+        }
         if (client == null || !client.isOpen()) {
             if (!channel.isActive() || clients.size() >= MAX_CLIENTS) {
                 throw new StatusException(
@@ -139,7 +143,12 @@ final class GrpcConnection {
             String software = (Objects.requireNonNullElse(headers.get(LANGUAGE), "") + " "
                             + Objects.requireNonNullElse(headers.get(VERSION), ""))
                     .strip();
-            client = new Client(this, id, software.substring(0, Math.min(software.length(), MAX_SOFTWARE_CHARS)), user);
+            client = new Client(
+                    this,
+                    id,
+                    software.substring(0, Math.min(software.length(), MAX_SOFTWARE_CHARS)),
+                    Objects.requireNonNullElse(headers.get(NAMESPACE), ""),
+                    user);
             Client earlier = clients.put(key, client);
             if (earlier != null) {
                 client.succeed(earlier);

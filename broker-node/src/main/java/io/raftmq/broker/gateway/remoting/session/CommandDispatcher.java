@@ -116,7 +116,10 @@ public final class CommandDispatcher {
                     ResponseCode.NOT_SUPPORTED, "RaftMQ does not support request code " + request.code()));
         }
         return CompletableFuture.completedFuture(exchange)
-                .thenCompose(handler::handle)
+                .thenCompose(same -> {
+                    NamespaceField.check(node, reporter, exchange);
+                    return handler.handle(exchange);
+                })
                 .whenComplete((done, thrown) -> {
                     exchange.release();
                     if (thrown != null) {

@@ -21,13 +21,16 @@ class ReceiveTermsTest {
                 .setBatchSize(1)
                 .setAutoRenew(true);
 
-        assertThat(ReceiveTerms.of(request.build(), 8_000, 4).waitMs()).isEqualTo(7_500);
+        assertThat(ReceiveTerms.of(request.build(), "t", "g", 8_000, 4).waitMs())
+                .isEqualTo(7_500);
         request.setLongPollingTimeout(ProtoTimes.duration(3_000));
-        assertThat(ReceiveTerms.of(request.build(), 3_000, 4).waitMs()).isEqualTo(2_500);
-        assertThat(ReceiveTerms.of(request.build(), 6_000, 4).waitMs()).isEqualTo(3_000);
-        assertThat(ReceiveTerms.of(request.build(), 100, 4).waitMs()).isZero();
+        assertThat(ReceiveTerms.of(request.build(), "t", "g", 3_000, 4).waitMs())
+                .isEqualTo(2_500);
+        assertThat(ReceiveTerms.of(request.build(), "t", "g", 6_000, 4).waitMs())
+                .isEqualTo(3_000);
+        assertThat(ReceiveTerms.of(request.build(), "t", "g", 100, 4).waitMs()).isZero();
 
-        ReceiveTerms terms = ReceiveTerms.of(request.build(), 60_000, 4);
+        ReceiveTerms terms = ReceiveTerms.of(request.build(), "t", "g", 60_000, 4);
         assertThat(Stream.of(3_000L, 13_000L, Long.MAX_VALUE)
                         .map(deadline ->
                                 terms.demand("*", 1, false, 0, deadline).overtimeMs()))
@@ -41,7 +44,7 @@ class ReceiveTermsTest {
         request.getGroupBuilder().setName("g");
         request.getMessageQueueBuilder().getTopicBuilder().setName("t");
         request.getFilterExpressionBuilder().setType(FilterType.SQL).setExpression("a = FALSE");
-        assertThat(ReceiveTerms.of(request.build(), 100, 3).filter()).isEqualTo("sql: a = FALSE");
-        assertThat(ReceiveTerms.of(request.build(), 100, 4).filter()).isEqualTo("sql:rocketmq: a = FALSE");
+        assertThat(ReceiveTerms.of(request.build(), "t", "g", 100, 3).filter()).isEqualTo("sql: a = FALSE");
+        assertThat(ReceiveTerms.of(request.build(), "t", "g", 100, 4).filter()).isEqualTo("sql:rocketmq: a = FALSE");
     }
 }

@@ -110,12 +110,14 @@ class NodeJsClientTest {
                     "user",
                     "create",
                     "shop",
-                    "--send=nodejs_*",
-                    "--receive=nodejs_*",
-                    "--group=nodejs_*",
+                    "--send=nodejs_*,prod%*",
+                    "--receive=nodejs_*,prod%*",
+                    "--group=nodejs_*,prod%*",
                     "--signing-secret-file",
                     Files.writeString(directory.resolve("secret"), secret).toString());
             broker.raftmq("topic", "create", "nodejs_secure", "--partitions=1");
+            broker.raftmq("topic", "create", "prod%nodejs_secure", "--partitions=1");
+            broker.raftmq("config", "set", "rocketmq.namespaces=true");
 
             String output = node(
                     Map.of(
@@ -125,7 +127,7 @@ class NodeJsClientTest {
                     "--test-reporter=tap",
                     TESTS.resolve("secure.js").toString());
 
-            assertThat(output).contains("# pass 1", "# fail 0");
+            assertThat(output).contains("# pass 2", "# fail 0");
         }
     }
 
