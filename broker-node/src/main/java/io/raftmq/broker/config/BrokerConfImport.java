@@ -7,7 +7,9 @@ import io.raftmq.client.wire.text.ValueException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -48,16 +50,19 @@ public final class BrokerConfImport {
             Setting.ROCKETMQ_NAMESRV_PORT.key(), "9876"));
     private final Path file;
     private final boolean hasAcl;
+    private final boolean readsBrokers;
     private final Consumer<String> notes;
     private boolean loginEnabled;
 
     /**
-     * @param hasAcl whether ACL files are converted too
+     * @param hasAcl whether users are converted too
+     * @param readsBrokers whether these include the users of ACL 2.0
      * @param notes takes what is not kept as it was
      */
-    public BrokerConfImport(Path file, boolean hasAcl, Consumer<String> notes) {
+    public BrokerConfImport(Path file, boolean hasAcl, boolean readsBrokers, Consumer<String> notes) {
         this.file = file;
         this.hasAcl = hasAcl;
+        this.readsBrokers = readsBrokers;
         this.notes = notes;
     }
 
@@ -67,12 +72,45 @@ public final class BrokerConfImport {
                 Map.of(Setting.ACCESS.key(), "require", Setting.ACCESS_KEY_FILE.key(), "/etc/raftmq/cluster.key"));
     }
 
+    /** The setting that a broker's key is converted to. */
+    public static Optional<Setting> counterpart(String key) {
+        return UnknownKeys.counterpart(key).filter(setting -> CONVERSIONS.containsKey(key));
+    }
+
+    /** What to do about a key that is not converted. */
+    public static String advice(String key) {
+        return UnknownKeys.advice(key).orElse("RaftMQ has no such setting");
+    }
+
+    /**
+     * Converts the value of a key that has a {@link #counterpart}, for a running cluster.
+     *
+     * @throws ValueException if it is invalid, or RocketMQ would silently use another
+     */
+    public static String liveValue(String key, String text) {
+        Setting setting = counterpart(key).orElseThrow();
+        String value = Objects.requireNonNull(CONVERSIONS.get(key)).apply(text);
+        if (setting.kind() != ValueKind.INTEGER) {
+            return value;
+        }
+        long number = ValueKind.INTEGER.number(value);
+        if (number != ValueKind.INTEGER.number(text)) {
+            throw new ValueException(
+                    text, "means " + number + " in RocketMQ; give that, or use raftmq config set " + setting.key());
+        } else if (number < setting.min() || number > setting.max()) {
+            throw new ValueException(text, "is out of range, " + SettingTable.range(setting));
+        }
+        return Long.toString(number);
+    }
+
     /** Returns a valid configuration of one node. */
     public Map<String, String> convert() throws IOException {
         // A wildcard bindAddress is valid only once the advertised address is known.
         Map<String, ConfigFile.Entry> entries = read();
         Optional.ofNullable(entries.remove("brokerIP1")).ifPresent(this::convert);
+        Optional<DledgerPeers> peers = takePeers(entries);
         entries.values().forEach(this::convert);
+        peers.ifPresent(each -> each.applyTo(settings, text -> notes.accept(file + ": " + text)));
         if (!settings.getOrDefault(Setting.ADVERTISED_HOST.key(), "").isEmpty()) {
             settings.putIfAbsent(Setting.LISTEN_HOST.key(), "0.0.0.0");
         } else if (!settings.containsKey(Setting.LISTEN_HOST.key())) {
@@ -104,6 +142,32 @@ public final class BrokerConfImport {
         return entries;
     }
 
+    /** Removes DLedger's keys, if it is enabled. */
+    private Optional<DledgerPeers> takePeers(Map<String, ConfigFile.Entry> entries) {
+        ConfigFile.Entry enabled = entries.get("enableDLegerCommitLog");
+        ConfigFile.Entry list = entries.get("dLegerPeers");
+        ConfigFile.Entry self = entries.get("dLegerSelfId");
+        if (enabled == null || list == null) {
+            return Optional.empty();
+        }
+        try {
+            if (!flag(value(enabled))) {
+                return Optional.empty();
+            }
+            DledgerPeers peers = new DledgerPeers(value(list), self == null ? "" : value(self));
+            List.of("enableDLegerCommitLog", "dLegerPeers", "dLegerSelfId", "dLegerGroup")
+                    .forEach(entries::remove);
+            return Optional.of(peers);
+        } catch (IllegalArgumentException e) {
+            entries.remove(list.key());
+            note(
+                    list,
+                    "not converted, so this node would form a cluster of its own; set node.id and cluster.initial: "
+                            + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
     private void convert(ConfigFile.Entry entry) {
         Setting setting = UnknownKeys.counterpart(entry.key()).orElse(null);
         UnaryOperator<String> conversion = CONVERSIONS.get(entry.key());
@@ -113,7 +177,7 @@ public final class BrokerConfImport {
             } else if (setting != null && conversion != null) {
                 set(entry, setting, conversion.apply(value(entry)));
             } else {
-                note(entry, "not converted; " + UnknownKeys.advice(entry.key()).orElse("RaftMQ has no such setting"));
+                note(entry, "not converted; " + advice(entry.key()));
             }
         } catch (ValueException | ConfigException e) {
             note(entry, "not converted; " + e.getMessage());
@@ -139,8 +203,8 @@ public final class BrokerConfImport {
             return;
         }
         loginEnabled = true;
-        if (!entry.key().equalsIgnoreCase("aclEnable")) {
-            note(entry, "the users of ACL 2.0 are not in a file; create them with raftmq user create");
+        if (!readsBrokers && !entry.key().equalsIgnoreCase("aclEnable")) {
+            note(entry, "the users of ACL 2.0 are not in a file; add --from to read them from the running brokers");
         } else if (!hasAcl) {
             note(entry, "no users are converted; add --acl with the path of plain_acl.yml");
         }

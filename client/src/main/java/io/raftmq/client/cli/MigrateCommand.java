@@ -49,14 +49,8 @@ final class MigrateCommand {
                 description = "RocketMQ's name servers")
         private String nameServers = "";
 
-        @Option(names = "--access-key", paramLabel = "NAME", description = "Access key, if RocketMQ has ACL enabled")
-        private @Nullable String accessKey;
-
-        @Option(
-                names = "--secret-key-file",
-                paramLabel = "FILE",
-                description = "File whose first line is the secret key")
-        private @Nullable Path secretKeyFile;
+        @Mixin
+        private KeyOptions keys = new KeyOptions();
 
         @Option(
                 names = "--pull-group",
@@ -70,8 +64,19 @@ final class MigrateCommand {
                 split = ",",
                 description = "Only these topics, as RocketMQ names them. Default: all but RocketMQ's own")
         private List<String> topics = new ArrayList<>();
+    }
 
-        Migration.From from() throws IOException {
+    static final class KeyOptions {
+        @Option(names = "--access-key", paramLabel = "NAME", description = "Access key, if RocketMQ has ACL enabled")
+        private @Nullable String accessKey;
+
+        @Option(
+                names = "--secret-key-file",
+                paramLabel = "FILE",
+                description = "File whose first line is the secret key")
+        private @Nullable Path secretKeyFile;
+
+        Migration.From from(String nameServers, String pullGroup) throws IOException {
             if ((accessKey == null) != (secretKeyFile == null)) {
                 throw new IllegalArgumentException("--access-key and --secret-key-file must be used together");
             }
@@ -105,16 +110,31 @@ final class MigrateCommand {
                     @Nullable
                     List<Path> aclFiles,
             @Option(
+                            names = "--from",
+                            paramLabel = "HOST:PORT,...",
+                            description =
+                                    "RocketMQ's name servers, to read the users of ACL 2.0 with a Super user's key")
+                    @Nullable
+                    String nameServers,
+            @Mixin KeyOptions keys,
+            @Option(
                             names = "--output",
                             paramLabel = "DIR",
                             description = "Also write the result, with the secret keys, to this new directory")
                     @Nullable
                     Path output)
             throws IOException {
-        if (brokerConf == null && aclFiles == null) {
-            throw new IllegalArgumentException("give the path of broker.conf, --acl FILE, or both");
+        if (brokerConf == null && aclFiles == null && nameServers == null) {
+            throw new IllegalArgumentException("give the path of broker.conf, --acl FILE or --from HOST:PORT");
+        } else if (aclFiles != null && nameServers != null) {
+            throw new IllegalArgumentException(
+                    "users come from either --acl or --from; give the one that the brokers enforce");
+        } else if (nameServers == null && (keys.accessKey != null || keys.secretKeyFile != null)) {
+            throw new IllegalArgumentException("--access-key and --secret-key-file need --from");
         }
-        root.print(migration().config(brokerConf, aclFiles == null ? List.of() : aclFiles, output));
+        Migration.From from = nameServers == null ? null : keys.from(nameServers, "");
+        root.print(
+                migration().config(brokerConf, aclFiles == null ? List.of() : aclFiles, from, root.timeout(), output));
         return ExitCodes.OK;
     }
 
@@ -228,7 +248,7 @@ final class MigrateCommand {
     private int run(SourceOptions source, List<String> groups, BiConsumer<Migration, Migration.Job> step)
             throws IOException {
         Migration migration = migration();
-        Migration.From from = source.from();
+        Migration.From from = source.keys.from(source.nameServers, source.pullGroup);
         List<ClientOptions> tried = new ArrayList<>();
         try (RaftMqClient client = root.connect(tried::add)) {
             ClientOptions target = tried.get(tried.size() - 1);

@@ -29,6 +29,7 @@ import io.raftmq.meta.record.OverrideValues;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupRulesTest {
@@ -130,10 +131,11 @@ class BackupRulesTest {
         assertThat(world.image.cluster().formerIds()).containsExactly("at-3");
     }
 
-    @Test
-    void theClustersRefusePolicyIsRestored() {
+    @ParameterizedTest
+    @CsvSource({"disk.full.policy,refuse", "rocketmq.namespaces,true"})
+    void anOverrideThatMessagesDependOnIsRestored(String key, String value) {
         World source = current();
-        SettingOverride policy = new SettingOverride(SettingOverride.ALL_NODES, "disk.full.policy", "refuse");
+        SettingOverride policy = new SettingOverride(SettingOverride.ALL_NODES, key, value);
         source.commit(List.of(MetaRecord.newBuilder()
                 .setOverrideChanged(OverrideValues.of(policy))
                 .build()));

@@ -1,6 +1,7 @@
 package io.raftmq.broker.tool.migrate;
 
 import io.raftmq.broker.gateway.common.TopicNames;
+import io.raftmq.broker.tool.migrate.config.BrokerUsers;
 import io.raftmq.broker.tool.migrate.config.ConfigMigration;
 import io.raftmq.broker.tool.migrate.config.ConvertedConfig;
 import io.raftmq.client.TopicDescription;
@@ -9,6 +10,7 @@ import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.wire.SystemTopic;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,12 +22,29 @@ import org.jspecify.annotations.Nullable;
 /** The entry point of {@code raftmq migrate}, and what its steps share. */
 public final class RocketMqMigration implements Migration {
     @Override
-    public Shown config(@Nullable Path brokerConf, List<Path> aclFiles, @Nullable Path output) throws IOException {
-        ConvertedConfig converted = ConfigMigration.convert(brokerConf, aclFiles);
+    public Shown config(
+            @Nullable Path brokerConf,
+            List<Path> aclFiles,
+            @Nullable From from,
+            Duration timeout,
+            @Nullable Path output)
+            throws IOException {
+        ConvertedConfig converted =
+                ConfigMigration.convert(brokerConf, aclFiles, from == null ? List.of() : users(from, timeout));
         if (output != null) {
             converted.writeTo(output);
         }
         return converted;
+    }
+
+    private static List<BrokerUsers> users(From from, Duration timeout) {
+        try (Source source = new Source(from, timeout)) {
+            List<String> brokers = source.brokers();
+            if (brokers.isEmpty()) {
+                throw new MigrationException("RocketMQ's name server lists no broker");
+            }
+            return brokers.stream().map(source::users).toList();
+        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.route.Routes;
+import io.raftmq.broker.tool.migrate.config.BrokerUsers;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Migration;
@@ -49,6 +50,9 @@ final class Source implements AutoCloseable {
     private static final int QUERY_CONSUME_QUEUE = 321;
     private static final int GET_TOPIC_CONFIG = 351;
     private static final int GET_ALL_MESSAGE_REQUEST_MODE = 402;
+    private static final int AUTH_GET_USER = 3004;
+    private static final int AUTH_LIST_USER = 3005;
+    private static final int AUTH_LIST_ACL = 3010;
 
     private static final int WRITE_PERMISSION = 2;
 
@@ -303,6 +307,22 @@ final class Source implements AutoCloseable {
                 .filter(parts -> parts.length == 2)
                 .forEach(parts -> settings.put(parts[0].strip(), parts[1].strip()));
         return settings;
+    }
+
+    /** Needs ACL 2.0, and the key of a Super user. */
+    BrokerUsers users(String broker) {
+        Map<String, JsonNode> users = new HashMap<>();
+        for (JsonNode listed : json(ask(broker, AUTH_LIST_USER, Map.of()), "list the ACL 2.0 users of " + broker)) {
+            String name = listed.path("username").asText();
+            JsonNode user = json(ask(broker, AUTH_GET_USER, Map.of("username", name)), "show a user of " + broker);
+            if (user.isObject()) {
+                users.put(name, user);
+            }
+        }
+        Map<String, JsonNode> acls = new HashMap<>();
+        json(ask(broker, AUTH_LIST_ACL, Map.of()), "list the ACLs of " + broker)
+                .forEach(acl -> acls.put(acl.path("subject").asText(), acl));
+        return new BrokerUsers(broker, users, acls);
     }
 
     /** Committed offsets by {@code TOPIC@GROUP} and queue id. */

@@ -127,6 +127,6 @@ class AdminTopicsTest {
                 .isInstanceOfSatisfying(
                         MQBrokerException.class,
                         refusal -> assertThat(refusal.getResponseCode()).isEqualTo(3))
-                .hasMessageContainingAll("UPDATE_BROKER_CONFIG", "raftmq cluster alter");
+                .hasMessageContainingAll("UPDATE_BROKER_CONFIG", "raftmq topic alter");
     }
 }

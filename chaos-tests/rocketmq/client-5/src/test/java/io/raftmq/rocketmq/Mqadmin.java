@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.commons.cli.Options;
+import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.srvutil.ServerUtil;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.apache.rocketmq.tools.command.SubCommand;
@@ -55,16 +56,20 @@ public final class Mqadmin {
      *
      * @param arguments separated by spaces
      */
+    public static String run(SubCommand command, String arguments) throws Exception {
+        return run(Broker.shared(), null, command, arguments);
+    }
+
     @SuppressWarnings("deprecation") // the only parser that both versions have
-    public static synchronized String run(SubCommand command, String arguments) throws Exception {
-        System.setProperty("rocketmq.namesrv.addr", Broker.shared().nameServers());
+    public static synchronized String run(Broker broker, RPCHook signer, SubCommand command, String arguments)
+            throws Exception {
+        System.setProperty("rocketmq.namesrv.addr", broker.nameServers());
         Options options = command.buildCommandlineOptions(ServerUtil.buildCommandlineOptions(new Options()));
-        String[] line =
-                (arguments + " -n " + Broker.shared().nameServers()).trim().split(" ");
+        String[] line = (arguments + " -n " + broker.nameServers()).trim().split(" ");
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         CAPTURED.set(output);
         try {
-            command.execute(new org.apache.commons.cli.PosixParser().parse(options, line), options, null);
+            command.execute(new org.apache.commons.cli.PosixParser().parse(options, line), options, signer);
         } finally {
             CAPTURED.remove();
         }

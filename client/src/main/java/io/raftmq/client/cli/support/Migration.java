@@ -54,8 +54,14 @@ public interface Migration {
             boolean acceptRewind,
             boolean skipRoomCheck) {}
 
-    /** Converts a broker's files, and writes the result to {@code output} if that is given. */
-    Shown config(@Nullable Path brokerConf, List<Path> aclFiles, @Nullable Path output) throws IOException;
+    /** Converts a broker's files and the users of {@code from}, and writes the result to {@code output} if that is given. */
+    Shown config(
+            @Nullable Path brokerConf,
+            List<Path> aclFiles,
+            @Nullable From from,
+            Duration timeout,
+            @Nullable Path output)
+            throws IOException;
 
     void plan(Job job);
 

@@ -15,6 +15,8 @@ public final class AdminHandlers {
         new TopicChangeHandlers(context, catalog).register(table);
         new GroupConfigHandlers(catalog, context.node()).register(table);
         new ProgressHandlers(context, catalog, traffic).register(table);
+        new UserHandlers(context.node().access()).register(table);
+        AclHandlers.register(table);
         new ResetHandler(context, catalog).register(table);
         new ConnectionHandlers(context).register(table);
         table.register(StatisticsHandler.CODE, new StatisticsHandler(context, catalog, traffic));

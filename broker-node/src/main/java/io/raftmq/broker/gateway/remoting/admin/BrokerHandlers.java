@@ -4,13 +4,14 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.config.Setting;
+import io.raftmq.broker.config.SettingsInForce;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.route.Routes;
-import io.raftmq.broker.gateway.remoting.route.Topics;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.proto.TrafficReport;
@@ -37,6 +38,8 @@ final class BrokerHandlers {
 
     void register(CommandTable table) {
         table.register(GET_BROKER_CONFIG, this::config);
+        table.register(
+                ConfigUpdateHandler.CODE, new ConfigUpdateHandler(context.node().access(), this::settings));
         table.register(GET_BROKER_RUNTIME_INFO, this::status);
         table.register(GET_BROKER_CLUSTER_INFO, this::cluster);
     }
@@ -56,8 +59,7 @@ final class BrokerHandlers {
     }
 
     /** Only the settings named here are shown, so that none with a secret or a file's path can appear. */
-    private CompletableFuture<Command> config(Exchange exchange) {
-        exchange.requireAdministrator();
+    private Map<String, Object> settings(Exchange exchange) {
         BrokerConfig config = context.node().config();
         GatewayNodes.Gateway self = context.nodes().self(exchange.connection().listener());
         boolean second = exchange.connection().isNameServerPort();
@@ -73,7 +75,11 @@ final class BrokerHandlers {
                         .collect(Collectors.joining(";")));
         values.put("autoCreateTopicEnable", exchange.image().settings().autoCreateTopics());
         values.put("autoCreateSubscriptionGroup", true);
-        values.put("defaultTopicQueueNums", Topics.AUTO_CREATE_QUEUES);
+        values.put("defaultTopicQueueNums", exchange.image().settings().defaultPartitions());
+        SettingsInForce live = context.node().settings().current();
+        values.put("diskSpaceCleanForciblyRatio", live.integer(Setting.DISK_TRIM_PERCENT));
+        values.put("diskSpaceWarningLevelRatio", live.integer(Setting.DISK_REFUSE_PERCENT));
+        values.put("cleanFileForciblyEnable", live.deletesUnconsumed());
         values.put("enablePropertyFilter", true);
         values.put("traceTopicEnable", true);
         values.put("msgTraceTopicName", TopicNames.TRACE);
@@ -87,9 +93,15 @@ final class BrokerHandlers {
         }
         values.put("raftmqNodeId", self.nodeId());
         values.put("raftmqFeatureLevel", exchange.image().featureLevel());
+        return values;
+    }
+
+    private CompletableFuture<Command> config(Exchange exchange) {
+        exchange.requireAdministrator();
         StringBuilder text = new StringBuilder();
-        values.forEach(
-                (name, value) -> text.append(name).append('=').append(value).append('\n'));
+        settings(exchange)
+                .forEach((name, value) ->
+                        text.append(name).append('=').append(value).append('\n'));
         return CompletableFuture.completedFuture(
                 exchange.request().success().withBody(text.toString().getBytes(StandardCharsets.UTF_8)));
     }

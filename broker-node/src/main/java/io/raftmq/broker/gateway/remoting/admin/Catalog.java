@@ -1,8 +1,12 @@
 package io.raftmq.broker.gateway.remoting.admin;
 
+import io.raftmq.broker.access.Access;
+import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.ClientKind;
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.route.Routes;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
@@ -84,5 +88,15 @@ final class Catalog {
                         .success()
                         .withRemark(Routes.SECOND_BROKER + " stores nothing; delete from the broker " + Routes.BROKER)))
                 : Optional.empty();
+    }
+
+    /** Completes when this node has what a tool has just changed through another. */
+    static CompletableFuture<MetadataImage> newest(Exchange exchange, Access access) {
+        return exchange.onLoop(access.newest()).exceptionally(thrown -> {
+            throw new RefusedException(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "the metadata leader cannot be reached; try again: "
+                            + Futures.cause(thrown).getMessage());
+        });
     }
 }

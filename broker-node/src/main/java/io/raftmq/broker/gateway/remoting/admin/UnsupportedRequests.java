@@ -25,7 +25,7 @@ public final class UnsupportedRequests {
         add("use raftmq topic delete", "CLEAN_UNUSED_TOPIC=316");
         add(
                 "use raftmq config set or raftmq cluster alter, or change the node's settings and restart it",
-                "UPDATE_BROKER_CONFIG=25 UPDATE_NAMESRV_CONFIG=318 UPDATE_CONTROLLER_CONFIG=1009");
+                "UPDATE_NAMESRV_CONFIG=318 UPDATE_CONTROLLER_CONFIG=1009");
         add(
                 "use raftmq cluster describe",
                 "GET_NAMESRV_CONFIG=319 GET_BROKER_MEMBER_GROUP=901 CONTROLLER_GET_METADATA_INFO=1005 "
@@ -53,17 +53,10 @@ public final class UnsupportedRequests {
         add("use raftmq transaction list and raftmq transaction resolve", "RESUME_CHECK_HALF_MESSAGE=323");
         add("use raftmq quota set", "UPDATE_COLD_DATA_FLOW_CTR_CONFIG=2001 REMOVE_COLD_DATA_FLOW_CTR_CONFIG=2002");
         add("use raftmq quota list", "GET_COLD_DATA_FLOW_CTR_INFO=2003");
-        add("use raftmq user create", "UPDATE_AND_CREATE_ACL_CONFIG=50 AUTH_CREATE_USER=3001");
-        add(
-                "use raftmq user alter",
-                "UPDATE_AND_GET_GROUP_FORBIDDEN=353 AUTH_UPDATE_USER=3002 AUTH_CREATE_ACL=3006 AUTH_UPDATE_ACL=3007 "
-                        + "AUTH_DELETE_ACL=3008");
-        add("use raftmq user delete", "DELETE_ACL_CONFIG=51 AUTH_DELETE_USER=3003");
-        add("use raftmq user describe", "AUTH_GET_USER=3004 AUTH_GET_ACL=3009");
-        add(
-                "use raftmq user list",
-                "GET_BROKER_CLUSTER_ACL_INFO=52 GET_BROKER_CLUSTER_ACL_CONFIG=54 AUTH_LIST_USER=3005 "
-                        + "AUTH_LIST_ACL=3010");
+        add("use raftmq user create", "UPDATE_AND_CREATE_ACL_CONFIG=50");
+        add("use raftmq user alter", "UPDATE_AND_GET_GROUP_FORBIDDEN=353");
+        add("use raftmq user delete", "DELETE_ACL_CONFIG=51");
+        add("use raftmq user list", "GET_BROKER_CLUSTER_ACL_INFO=52 GET_BROKER_CLUSTER_ACL_CONFIG=54");
         add("wait for messages with a POP request that has a pollTime", "NOTIFICATION=200054 POLLING_INFO=200055");
         add("use mqadmin setConsumeMode", "POP_ROLLBACK=200056");
         add(

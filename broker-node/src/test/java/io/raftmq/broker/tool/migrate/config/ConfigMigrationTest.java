@@ -190,4 +190,27 @@ class ConfigMigrationTest {
                         "add --acl")
                 .doesNotContain("hush", "/data/rocketmq");
     }
+
+    private ConvertedConfig dledger(String peers, String self) throws IOException {
+        return conf("enableDLegerCommitLog=true\ndLegerPeers=" + peers + "\ndLegerSelfId=" + self + "\n");
+    }
+
+    @Test
+    void aDledgerGroupBecomesACluster() throws Exception {
+        for (String peers :
+                List.of("n0-mq-a:40911;n1-mq-a:40912;n2-[::1]:40911", "n2-::1:40911; n1-mq-a:40912; n0-mq-a:40911;")) {
+            for (int member = 0; member < 3; member++) {
+                Map<String, String> settings = dledger(peers, "n" + member).settings();
+                assertThat(settings)
+                        .containsEntry("cluster.initial", "1@mq-a:9712:9711,2@mq-a:9722:9721,3@[::1]:9712:9711");
+                assertThat(BrokerConfig.of(settings, Map.of()).nodeId()).isEqualTo(member + 1);
+            }
+        }
+        for (String peers :
+                List.of("", "n1-a:1", "n0-a", "n0-a:1,n1-b:1", "n0-a:1;n0-b:1", "n0-0.0.0.0:1", "${PEERS}")) {
+            ConvertedConfig result = dledger(peers, "n0");
+            assertThat(result.settings()).as(peers).doesNotContainKey("cluster.initial");
+            assertThat(result.text()).contains("a cluster of its own");
+        }
+    }
 }

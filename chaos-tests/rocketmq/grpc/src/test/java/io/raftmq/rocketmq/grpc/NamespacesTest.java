@@ -13,7 +13,6 @@ import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.rocketmq.Broker;
-import io.raftmq.rocketmq.Clients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -142,7 +141,7 @@ class NamespacesTest {
         DefaultMQProducer producer = new DefaultMQProducer("producers");
         producer.setNamesrvAddr(broker.nameServers());
         producer.setInstanceName("namespaces" + clients.size());
-        producer.setSendMsgTimeout(Clients.TIMEOUT_MS);
+        producer.setSendMsgTimeout(30_000);
         settings.accept(producer);
         producer.start();
         clients.add(producer::shutdown);

@@ -1,0 +1,169 @@
+package io.raftmq.rocketmq.v5;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftmq.rocketmq.Broker;
+import io.raftmq.rocketmq.Clients;
+import io.raftmq.rocketmq.Mqadmin;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.remoting.RPCHook;
+import org.apache.rocketmq.remoting.protocol.body.UserInfo;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
+import org.apache.rocketmq.tools.command.SubCommand;
+import org.apache.rocketmq.tools.command.auth.CopyAclsSubCommand;
+import org.apache.rocketmq.tools.command.auth.CopyUsersSubCommand;
+import org.apache.rocketmq.tools.command.auth.CreateAclSubCommand;
+import org.apache.rocketmq.tools.command.auth.CreateUserSubCommand;
+import org.apache.rocketmq.tools.command.auth.DeleteAclSubCommand;
+import org.apache.rocketmq.tools.command.auth.DeleteUserSubCommand;
+import org.apache.rocketmq.tools.command.auth.GetAclSubCommand;
+import org.apache.rocketmq.tools.command.auth.GetUserSubCommand;
+import org.apache.rocketmq.tools.command.auth.ListAclSubCommand;
+import org.apache.rocketmq.tools.command.auth.ListUserSubCommand;
+import org.apache.rocketmq.tools.command.auth.UpdateAclSubCommand;
+import org.apache.rocketmq.tools.command.auth.UpdateUserSubCommand;
+import org.apache.rocketmq.tools.command.broker.UpdateBrokerConfigSubCommand;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** mqadmin's commands for users, ACLs and settings. With -c they send each change to every node. */
+class AclCommandsTest {
+    private static final String SECRET = "secret-of-root";
+    private static final String ALL = "-c DefaultCluster ";
+    private static Broker broker;
+    private static String node;
+
+    @AutoClose
+    private final Clients clients = new Clients(broker);
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        assumeTrue(Broker.isRaftMq());
+        Path key = Files.writeString(dir.resolve("key"), "the-key-of-this-test-cluster-0123456789\n");
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        broker = Broker.start("acl", 3, "access=require", "access.key-file=" + key);
+        node = broker.values("namesrv").get(0);
+        broker.raftmq(
+                "user",
+                "create",
+                "root",
+                "--administrator",
+                "--signing-secret-file",
+                Files.writeString(dir.resolve("secret"), SECRET).toString());
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        if (broker != null) {
+            broker.close();
+            assertThat(broker.logs()).doesNotContain("secret-of", "internal error");
+        }
+    }
+
+    private static RPCHook hook(String user) {
+        return new AclClientRPCHook(new SessionCredentials(user, "secret-of-" + user));
+    }
+
+    private static String run(SubCommand command, String arguments) throws Exception {
+        return Mqadmin.run(broker, hook("root"), command, arguments);
+    }
+
+    private static void refused(SubCommand command, String arguments, String reason) {
+        assertThatThrownBy(() -> run(command, arguments)).hasStackTraceContaining(reason);
+    }
+
+    private DefaultMQAdminExt admin() throws Exception {
+        DefaultMQAdminExt admin =
+                clients.add(new DefaultMQAdminExt(hook("root"), Clients.TIMEOUT_MS), DefaultMQAdminExt::shutdown);
+        admin.start();
+        return admin;
+    }
+
+    @Test
+    void aUserIsCreatedGrantedCopiedAndDeleted() throws Exception {
+        run(new CreateUserSubCommand(), ALL + "-u shop -p secret-of-old -t Normal");
+        refused(new CreateUserSubCommand(), ALL + "-u shop -p secret-of-other", "already exists");
+        refused(new CreateUserSubCommand(), ALL + "-u shop -p secret-of-old -t Super", "already exists");
+        refused(new UpdateUserSubCommand(), ALL + "-u shop -s disable", "change its password");
+        run(new UpdateUserSubCommand(), ALL + "-u shop -p secret-of-shop");
+        run(new CreateAclSubCommand(), ALL + "-s User:shop -r Topic:shop*,Topic:pay,Group:shop -a Pub,Sub -d Allow");
+        run(new UpdateAclSubCommand(), ALL + "-s User:shop -r Topic:pay -a Sub -d Allow");
+        String before = broker.raftmq("user", "list");
+        String copy = "-f " + node + " -t " + broker.values("namesrv").get(1);
+        run(new CopyUsersSubCommand(), copy);
+        run(new CopyAclsSubCommand(), copy);
+        assertThat(broker.raftmq("user", "list")).isEqualTo(before);
+        assertThat(run(new GetUserSubCommand(), ALL + "-u shop")).contains("shop null Normal enable");
+        assertThat(run(new ListUserSubCommand(), ALL + "-f roo"))
+                .contains("root null Super")
+                .doesNotContain("shop");
+        assertThat(run(new GetAclSubCommand(), ALL + "-s User:shop"))
+                .contains("User:shop Custom Topic:shop* [Pub, Sub] [] Allow", "Topic:pay [Sub] ", "Group:shop [Sub] ");
+
+        broker.raftmq("topic", "create", "shop", "--partitions=1");
+        broker.raftmq("topic", "create", "pay", "--partitions=1");
+        DefaultMQProducer producer =
+                clients.add(new DefaultMQProducer("shop", hook("shop")), DefaultMQProducer::shutdown);
+        producer.setSendMsgTimeout(Clients.TIMEOUT_MS);
+        producer.start();
+        producer.send(new Message("shop", new byte[1]));
+        assertThatThrownBy(() -> producer.send(new Message("pay", new byte[1])))
+                .hasStackTraceContaining("may not send");
+
+        run(new DeleteAclSubCommand(), ALL + "-s User:shop -r Topic:pay");
+        assertThat(run(new ListAclSubCommand(), ALL + "-r Topic"))
+                .contains("Topic:shop*")
+                .doesNotContain("pay", "Group:");
+        run(new DeleteAclSubCommand(), ALL + "-s User:shop");
+        // As the dashboard sends them: with empty texts, and expecting lists.
+        DefaultMQAdminExt dashboard = admin();
+        assertThat(dashboard.listAcl(node, "", "")).isEmpty();
+        dashboard.updateUser(node, UserInfo.of("shop", "", "Super", "enable"));
+        assertThat(dashboard.listUser(node, "")).map(UserInfo::getUserType).containsExactly("Super", "Super");
+        run(new DeleteUserSubCommand(), ALL + "-u shop");
+        assertThat(dashboard.getUser(node, "shop")).isNull();
+    }
+
+    @Test
+    void liveSettingsChange() throws Exception {
+        DefaultMQAdminExt admin = admin();
+        admin.updateBrokerConfig(node, admin.getBrokerConfig(node));
+        assertThat(broker.raftmq("config", "get", "disk")).doesNotContain("override");
+
+        Properties change = new Properties();
+        change.putAll(Map.of("defaultTopicQueueNums", "6", "cleanFileForciblyEnable", "false", "listenPort", "1"));
+        assertThatThrownBy(() -> admin.updateBrokerConfig(node, change)).hasMessageContaining("rocketmq.broker.port");
+        assertThat(admin.getBrokerConfig(node)).containsEntry("cleanFileForciblyEnable", "true");
+        change.remove("listenPort");
+        admin.updateBrokerConfig(node, change);
+        Clients.await(
+                "the new values", () -> admin.getBrokerConfig(node).entrySet().containsAll(change.entrySet()));
+
+        for (String value : List.of("true", "false")) {
+            assertThat(run(new UpdateBrokerConfigSubCommand(), ALL + "-k autoCreateTopicEnable -v " + value))
+                    .contains("success");
+            Clients.await(
+                    "auto-create is " + value,
+                    () -> value.equals(admin.getBrokerConfig(node).get("autoCreateTopicEnable")));
+        }
+        refused(new UpdateBrokerConfigSubCommand(), "-b " + node + " -k diskSpaceCleanForciblyRatio -v 1", "means 30");
+        refused(
+                new UpdateBrokerConfigSubCommand(),
+                "-b " + node + " -k defaultTopicQueueNums -v 9999999999",
+                "out of range");
+    }
+}
