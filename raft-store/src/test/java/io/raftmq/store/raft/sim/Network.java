@@ -13,6 +13,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.NetUtil;
 import io.raftmq.store.FreePorts;
 import io.raftmq.store.PeerAddress;
+import io.raftmq.store.transport.CommitRequests;
 import io.raftmq.store.transport.frame.Frame;
 import io.raftmq.store.transport.frame.FrameCodec;
 import io.raftmq.store.transport.frame.FrameHeader;
@@ -230,6 +231,12 @@ final class Network implements AutoCloseable {
                 return bytes;
             }
             Message request = FrameCodec.decode(frame);
+            for (AppendEntriesRequest notice : CommitRequests.heartbeatsIn(request)) {
+                if (tap(notice.getGroupId()).limit(from, to, notice.getTerm(), 0) < 0) {
+                    refuse(frame); // the other groups fall back to heartbeats
+                    return new byte[0];
+                }
+            }
             if (request instanceof AppendEntriesRequest append) {
                 Tap tap = tap(append.getGroupId());
                 long last = append.getEntriesCount() == 0 ? 0 : append.getPrevLogIndex() + append.getEntriesCount();
