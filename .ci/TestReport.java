@@ -22,7 +22,7 @@ import org.w3c.dom.NodeList;
  */
 public final class TestReport {
     private static final boolean RELEASE = !System.getenv().getOrDefault("CI_RELEASE", "").isEmpty();
-    private static final int TRACE_LINES = 40;
+    private static final int TRACE_LINES = 100;
     private static final Pattern TEST_SOURCE = Pattern.compile("\\./(.+)/src/test/java/(.+(?:Test|IT))\\.java");
 
     private final List<Path> modules = new ArrayList<>();

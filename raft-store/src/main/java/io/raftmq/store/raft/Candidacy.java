@@ -78,11 +78,23 @@ final class Candidacy {
                 : voters;
     }
 
-    /** Whether a change that began with this replica as a voter is not known to be complete. */
+    /**
+     * Whether the last change began with this replica as a voter, and is not known to be complete. Earlier changes are, because a
+     * leader makes one at a time. That matters after a crash, which loses the commit index: a former voter that is now a learner
+     * would be elected, replicate to itself and step down without telling its followers.
+     */
     private boolean isBeingRemoved() {
+        List<GroupConfiguration> all = history.all();
         // Every new leader appends the last configuration again, so the joint one may lie further back.
-        long committed = membership.index();
-        return history.all().stream()
-                .anyMatch(each -> each.index() > committed && each.oldVoters().contains(self));
+        for (int i = all.size() - 1; i >= 0; i--) {
+            GroupConfiguration each = all.get(i);
+            if (!each.toMembership().equals(all.get(all.size() - 1).toMembership())) {
+                return false;
+            }
+            if (!each.oldVoters().isEmpty()) {
+                return each.index() > membership.index() && each.oldVoters().contains(self);
+            }
+        }
+        return false;
     }
 }

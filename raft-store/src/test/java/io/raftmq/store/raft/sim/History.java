@@ -1,5 +1,7 @@
 package io.raftmq.store.raft.sim;
 
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.util.Describer;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.EntryGoneException;
 import io.raftmq.store.GroupId;
@@ -10,6 +12,8 @@ import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.sim.Coverage.Event;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -310,10 +314,12 @@ final class History {
         await(PATIENCE_MILLIS, () -> running().stream().allMatch(each -> each.leaderTerm == 0));
     }
 
-    /** Where no majority is live: waits until {@code count} pre-votes in a row have led to no election. */
-    void awaitFailedPreVotes(int count) {
+    /** Where no majority is live: waits until {@code count} pre-votes in a row have led to no election, and returns their senders. */
+    Set<Character> awaitFailedPreVotes(int count) {
+        tap.candidates.clear();
         tap.preVotesInARow.set(0);
         await(boundMillis, () -> tap.preVotesInARow.get() >= count);
+        return Set.copyOf(tap.candidates);
     }
 
     /** Commits an entry on all voters, which {@code node} corrupts when it is next down with that segment sealed. */
@@ -670,7 +676,19 @@ final class History {
                     nodes(group.membership().voters()),
                     each.quarantine));
         }
+        NodeManager.getInstance().getNodesByGroupId(id.toString()).forEach(node -> text.append(jraftState(node)));
         return text.toString();
+    }
+
+    /** One line with JRaft's own view: a failure may not repeat, so its message must show the cause. */
+    private static String jraftState(Describer node) {
+        StringWriter all = new StringWriter();
+        node.describe(new Describer.DefaultPrinter(new PrintWriter(all)));
+        return "\n  "
+                + all.toString()
+                        .replace("127.0.0.1:", "")
+                        .replaceAll("timeout=\\S+|, timeoutMs=[^}]+", "")
+                        .replaceAll("\\s+", " ");
     }
 
     private final class Observer implements Replica.Events {

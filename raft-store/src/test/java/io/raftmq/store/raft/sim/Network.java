@@ -266,6 +266,7 @@ final class Network implements AutoCloseable {
                     refuse(frame);
                     return new byte[0];
                 }
+                tap(vote.getGroupId()).candidates.add(from);
                 tap(vote.getGroupId()).preVotesInARow.updateAndGet(count -> vote.getPreVote() ? count + 1 : 0);
             }
             return bytes;

@@ -25,6 +25,23 @@ enum Schedule {
             history.awaitFailedPreVotes(6);
         }
     },
+    /** C is a learner, and after the kill it does not know that its removal as a voter was committed. It must not be a candidate. */
+    FORMER_VOTER_RESTARTS_AS_LEARNER {
+        @Override
+        void play(Cluster cluster, History history) {
+            cluster.kill(nodes("B"));
+            moveAndErase(history, 'C', 'D');
+            while (history.learners().isEmpty()) {
+                history.addLearner('C');
+            }
+            history.awaitApplied('C', history.send(1));
+            cluster.kill(nodes("ACD"));
+            cluster.start(nodes("BC"));
+            history.resume();
+            assertThat(history.awaitFailedPreVotes(6)).as("candidates").containsOnly('B');
+            cluster.start(nodes("D"));
+        }
+    },
     /** The restarted leader can commit nothing before C has taken several times its log cache. */
     SECOND_MEMBER_FAR_BEHIND {
         @Override

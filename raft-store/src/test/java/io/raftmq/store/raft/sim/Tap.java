@@ -13,6 +13,9 @@ final class Tap {
     /** The pre-vote requests that were delivered since the last vote request. */
     final AtomicInteger preVotesInARow = new AtomicInteger();
 
+    /** The nodes whose pre-vote or vote requests were delivered. */
+    final Set<Character> candidates = ConcurrentHashMap.newKeySet();
+
     /** Leaders of this term and earlier ones reach nobody. */
     volatile long mutedTerm;
 
