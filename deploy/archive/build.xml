@@ -31,6 +31,13 @@
     <copy file="../LICENSE" tofile="${stage}/licenses/Apache-2.0.txt" />
     <chmod perm="755" dir="${stage}" includes="${programs}" />
 
+    <exec executable="${java.home}/bin/java" failonerror="true">
+      <arg value="-XX:TieredStopAtLevel=1" />
+      <arg file="archive/LinkedFiles.java" />
+      <arg file=".." />
+      <arg file="${stage}" />
+    </exec>
+
     <!-- The container files name paths from the root of a checkout. -->
     <replace dir="${stage}/container" encoding="UTF-8">
       <replacefilter token="deploy/target/archive/" value="" />

@@ -121,6 +121,26 @@ class ArchiveIT {
     }
 
     @Test
+    void everyLinkInTheDocumentsLeadsToAFileOfTheArchive() throws IOException {
+        Pattern link = Pattern.compile("]\\(([^)#:\\s]+)[#)]");
+        List<Path> targets = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(home)) {
+            for (Path page : files.filter(
+                            file -> file.toString().endsWith(".md") && !file.startsWith(home.resolve("licenses")))
+                    .toList()) {
+                link.matcher(Files.readString(page))
+                        .results()
+                        .forEach(found ->
+                                targets.add(page.resolveSibling(found.group(1)).normalize()));
+            }
+        }
+        assertThat(targets)
+                .isNotEmpty()
+                .filteredOn(target -> !target.startsWith(home) || !Files.exists(target))
+                .isEmpty();
+    }
+
+    @Test
     void theChartHasThisVersionAndItsOwnCopyOfTheAlerts() {
         Path chart = home.resolve("helm/raftmq");
         assertThat(chart.resolve("Chart.yaml"))
