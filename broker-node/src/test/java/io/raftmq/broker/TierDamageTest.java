@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.client.DeadLetterFilter;
+import io.raftmq.client.DeadLetterPage;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageQuery;
@@ -15,6 +16,7 @@ import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.wire.ids.MessageIds;
 import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.store.GroupId;
 import java.nio.charset.StandardCharsets;
@@ -234,6 +236,42 @@ final class TierDamageTest {
                 .contains("7 dead letters", "offset 3 of orders/0");
         assertThat(tool.client.admin().countDeadLetters("failing", DeadLetterFilter.all()))
                 .isEqualTo(3);
+    }
+
+    @Test
+    void aClassicDeadLetterIsRegisteredThoughItsOriginalOrAnEarlierLetterIsUnreadable() throws Exception {
+        tool.run(0, "topic create %DEAD%classic --partitions 1");
+        try (ClassicMember member = new ClassicMember(tier.nodes().get(0), "one", "classic", "orders")) {
+            member.join();
+            Nodes.await(
+                    "the group",
+                    () -> tool.client
+                            .admin()
+                            .describeGroup("classic")
+                            .filter(group -> group.subscriptions().containsKey("orders"))
+                            .isPresent());
+            deadLetter(3, 1);
+            Files.delete(middle);
+            tier.evictCaches();
+            deadLetter(5, 2);
+            tool.run(0, "topic trim orders --partition 0 --before 4 --yes");
+            deadLetter(3, 3);
+        }
+    }
+
+    /** Stores a classic consumer's copy of a message, and waits until its group has that many letters. */
+    private void deadLetter(int offset, int letters) throws Exception {
+        try (Producer producer = tool.client.producer()) {
+            producer.send(Message.builder("%DEAD%classic")
+                    .uniqueId(MessageIds.ofPlace(id.topicUid(), 0, offset))
+                    .property("RETRY_TOPIC", "orders")
+                    .body(body(offset))
+                    .build());
+        }
+        Nodes.await("letter " + letters, () -> {
+            DeadLetterPage page = tool.client.admin().deadLetters("classic", DeadLetterFilter.all(), null, COUNT);
+            return page.pending() == 0 && page.letters().size() == letters;
+        });
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.raftmq.broker.access.DeniedOrigins;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
+import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.StoredRecord;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
 import io.raftmq.client.wire.ApiKey;
@@ -90,7 +91,15 @@ final class Origins {
                 .setMaxLetters(1)
                 .setMaxBytes(1)
                 .build();
-        Response<ListDeadLettersResponse> page = calls.call(Request.of(ApiKey.LIST_DEAD_LETTERS, request));
+        Response<ListDeadLettersResponse> page;
+        try {
+            page = calls.call(Request.of(ApiKey.LIST_DEAD_LETTERS, request));
+        } catch (RuntimeException e) {
+            if (Futures.code(e) != ErrorCode.DAMAGED_DATA) {
+                throw e;
+            }
+            return false; // an unreadable letter cannot stand for this copy
+        }
         return page.header().getLettersList().stream().anyMatch(letter -> letter.getOffset() == origin.offset())
                 && Copies.decode(page.header().getBatchesList(), page.payload()).stream()
                         .map(StoredRecord::message)

@@ -66,10 +66,12 @@ final class Transfers {
             Request<AdoptResponse> adopt = Request.of(ApiKey.ADOPT, request.build());
             calls.call(origin.stored() ? adopt : adopt.withPayload(Copies.batchOf(with(properties, copy))));
         } catch (RuntimeException e) {
-            if (Futures.code(e) != ErrorCode.MESSAGE_GONE) {
+            boolean classicLetter = dead && group.classic();
+            ErrorCode code = Futures.code(e);
+            if (code != ErrorCode.MESSAGE_GONE && !(classicLetter && code == ErrorCode.DAMAGED_DATA)) {
                 throw e;
             }
-            if (dead && group.classic() && !DeniedOrigins.of(copy).contains(DeniedOrigins.claimedBy(copy))) {
+            if (classicLetter && !DeniedOrigins.of(copy).contains(DeniedOrigins.claimedBy(copy))) {
                 // The copy itself becomes the letter.
                 request.setTopicUid(from.topicUid())
                         .setPartition(from.partition())
