@@ -6,6 +6,7 @@ import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.wire.ids.OffsetId;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -105,6 +106,45 @@ class SiteRetriesTest {
 
             RecoverRun run =
                     RecoverRun.on(cluster, survivor, "--lost-nodes", lost + ",3", "--confirm", "--allow-empty");
+            assertThat(run.status()).as(run.output()).isZero();
+            cluster.start(survivor);
+            assertThat(committed(cluster.node(survivor), "lost")).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aRecoveryWithoutSitesGoesBackToo(@TempDir Path dir) throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 3, GATEWAY)) {
+            BrokerNode first = cluster.node(1);
+            Nodes.await("the feature level", () -> first.api().image().featureLevel() == FeatureLevel.SUPPORTED);
+            long uid = cluster.createTopic("orders", 1);
+            Orders.command(first, 0, "topic create %RETRY%lost --partitions 1 --replicas 1");
+            try (Orders orders = Orders.at(first)) {
+                orders.send("orders", 0, 4);
+            }
+            try (ClassicMember member = new ClassicMember(first, "one", "lost", "orders").join()) {
+                Nodes.await("the group", () -> first.api().image().group("lost").isPresent());
+                sendBack(member, "lost", OffsetId.of(uid, 0, 2, false), LATE_RETRY);
+                commitAll(member);
+            }
+            MetadataImage image = first.api().image();
+            int lost = image.partition(image.topic("%RETRY%lost").orElseThrow().group(0))
+                    .orElseThrow()
+                    .replicas()
+                    .get(0)
+                    .node();
+            int survivor = lost % 3 + 1;
+            int other = survivor % 3 + 1;
+            // With one node down, a send is acknowledged only once the survivor has the whole log.
+            cluster.stop(other);
+            try (Orders orders = Orders.at(cluster.node(survivor))) {
+                orders.send("orders", 4, 5);
+            }
+            cluster.stop(lost);
+            cluster.stop(survivor);
+
+            RecoverRun run =
+                    RecoverRun.on(cluster, survivor, "--lost-nodes", lost + "," + other, "--confirm", "--allow-empty");
             assertThat(run.status()).as(run.output()).isZero();
             cluster.start(survivor);
             assertThat(committed(cluster.node(survivor), "lost")).isEqualTo(2);

@@ -159,7 +159,7 @@ public final class LocalSurvivor implements Survivor {
             store.requireTerm(id, group.getTerm());
         }
         if (group.getSource() == node()) {
-            Map<String, Long> rewind = !plan.getWithSites() || group.getLogEndOffset() == 0
+            Map<String, Long> rewind = !LostRetries.areRecorded(plan) || group.getLogEndOffset() == 0
                     ? Map.of()
                     : retries.resumeOffsets(
                             group,

@@ -21,6 +21,11 @@ final class LostRetries {
         cuts = plans.stream().map(Cut::new).toList();
     }
 
+    /** Send-backs are recorded with a standby site, and from feature level 5 in every cluster. */
+    static boolean areRecorded(RecoveryPlan plan) {
+        return plan.getWithSites() || plan.getKeepsLowestCut();
+    }
+
     /** Where each classic group of a partition resumes; empty if none has to go back. */
     Map<String, Long> resumeOffsets(RecoveryGroup partition, Map<String, CommittedOffset> groups) {
         Map<String, Long> stored = new TreeMap<>();

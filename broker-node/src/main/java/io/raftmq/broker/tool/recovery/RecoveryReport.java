@@ -79,9 +79,9 @@ public final class RecoveryReport {
         if (!retrying.isEmpty()) {
             text.append(
                     ("These groups may have lost their latest retries and dead letters, also of messages before the certain offset: %s."
-                                    + (!plan.getWithSites()
+                                    + (!LostRetries.areRecorded(plan)
                                             ? " To deliver those messages again,"
-                                            : " They go back to the original messages, except those that failed while there was no standby site. For those,")
+                                            : " They go back to the original messages, if those were recorded (see the manual on a lost majority). For the others,")
                                     + " use raftmq group reset-offset.%n")
                             .formatted(retrying));
         }

@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.common.Availability;
+import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.Send;
 import io.raftmq.broker.gateway.remoting.codec.PulledFrom;
@@ -15,12 +16,16 @@ import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
+import io.raftmq.meta.record.FeatureLevel;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Records a retry or dead letter in its original's partition, so that a recovery that loses the copy delivers the original again. */
 record CopyRecorder(GatewayServices node, Exchange exchange, String group, PulledFrom original) {
+    private static final Logger LOG = LoggerFactory.getLogger(CopyRecorder.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /**
@@ -57,14 +62,32 @@ record CopyRecorder(GatewayServices node, Exchange exchange, String group, Pulle
                 && image.group(group).map(ConsumerGroup::classic).orElse(true);
     }
 
-    /** Completes once the copy is both stored in {@code topic} and recorded. */
+    /** Without a standby site, only a lost majority can separate a copy from the commit past its original. */
+    private boolean isUseful(MetadataImage image) {
+        return image.featureLevel() >= FeatureLevel.CLASSIC_POSITIONS
+                && image.nodes().size() > 1
+                && image.group(group).filter(ConsumerGroup::classic).isPresent();
+    }
+
+    /** Completes once the copy is both stored in {@code topic} and recorded. Only with a standby site does a failure to record count. */
     CompletableFuture<Send.Stored> record(Topic topic, CompletableFuture<Send.Stored> stored) {
-        return isNeeded(exchange.image(), group)
-                ? exchange.onLoop(stored)
-                        .thenCompose(copy -> exchange.call(Request.of(ApiKey.CLASSIC_QUEUE, request(topic, copy))
-                                        .withTimeout(TIMEOUT))
-                                .thenApply(recorded -> copy))
-                : stored;
+        boolean needed = isNeeded(exchange.image(), group);
+        if (!needed && !isUseful(exchange.image())) {
+            return stored;
+        }
+        return exchange.onLoop(stored)
+                .thenCompose(copy -> exchange.call(Request.of(ApiKey.CLASSIC_QUEUE, request(topic, copy))
+                                .withTimeout(TIMEOUT))
+                        .handle((recorded, failure) -> {
+                            if (failure != null && needed) {
+                                throw Futures.rethrow(failure);
+                            } else if (failure != null) {
+                                // A refusal would make the client store a second copy, which does not name its
+                                // original.
+                                LOG.debug("a send-back of group {} was not recorded", group, failure);
+                            }
+                            return copy;
+                        }));
     }
 
     private ClassicQueueRequest request(Topic topic, Send.Stored copy) {
