@@ -116,6 +116,23 @@ class LedgerTest {
     }
 
     @Test
+    void whatAPullConsumerSeeksPastWithoutFetchingIsSkipped() {
+        p.produce(20);
+        classic(ClassicAction.CLASSIC_SEEK, 0);
+        p.leader.reads().fetched(GROUP, 0, 3, List.of());
+        p.leader.reads().fetched(GROUP, 10, 12, List.of());
+        classic(ClassicAction.CLASSIC_SEEK, 15);
+        assertThat(ledger(GROUP)).isEqualTo("{COMMITTED=5, SKIPPED=10, WAITING=5}");
+
+        p.leaderChange();
+        p.leader.reads().fetched(GROUP, 15, 16, List.of());
+        classic(ClassicAction.CLASSIC_SEEK, 20);
+        assertThat(ledger(GROUP))
+                .as("the former leader may have served the rest")
+                .isEqualTo("{COMMITTED=10, SKIPPED=10}");
+    }
+
+    @Test
     void aBroadcastGroupFollowsItsSlowestMember() {
         p.produce(20);
         member("a", 5);

@@ -358,6 +358,9 @@ public final class ClassicDecider {
         }
         boolean ignored = next.resetPending() || (push && offset < queue.offset());
         next = ignored ? next : lost.expire(next.at(offset), now.groupMs());
+        if (!push && !ignored && reads.passesUnfetched(name, offset)) {
+            return store(name, next, Committer.SEEKER, version, now);
+        }
         return request.getUnawaited() && !request.hasFilters() && defer(name, next, version, now)
                 ? new Decision.Done<>(next)
                 : store(name, next, version, now);

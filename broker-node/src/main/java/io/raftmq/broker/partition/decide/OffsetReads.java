@@ -45,6 +45,8 @@ public final class OffsetReads {
         /** Commits its start before it fetches. */
         OWNER,
         CLASSIC,
+        /** A classic pull consumer, whose application may jump over messages. */
+        SEEKER,
         /** Older ones do not name their group in a fetch. */
         PULL,
         TOOL
@@ -71,6 +73,7 @@ public final class OffsetReads {
             return;
         }
         Reads reads = byGroup.computeIfAbsent(group, absent -> new Reads());
+        noteJump(reads, from);
         reads.first = Math.min(reads.first, from);
         reads.end = Math.max(reads.end, to);
         if (from < to) {
@@ -82,6 +85,23 @@ public final class OffsetReads {
         }
         if (byGroup.size() > pipeline.limits().maxGroups()) {
             byGroup.remove(byGroup.keySet().iterator().next());
+        }
+    }
+
+    /** Whether a commit of this offset passes messages that no leader has served to the group. */
+    boolean passesUnfetched(String group, long offset) {
+        Reads reads = byGroup.get(group);
+        return reads != null
+                && (offset > Math.max(reads.end, inheritedEnd)
+                        || reads.omitted(Disposition.SKIPPED).list().stream().anyMatch(jump -> jump.first() < offset));
+    }
+
+    /** Notes the messages between the group's last fetch and this offset, which no leader has served to it. */
+    private void noteJump(Reads reads, long offset) {
+        long served = Math.max(reads.end, inheritedEnd);
+        if (reads.first != Long.MAX_VALUE && offset > served) {
+            reads.omitted(Disposition.SKIPPED).add(Tally.all(Disposition.SKIPPED, served, offset));
+            reads.end = offset;
         }
     }
 
@@ -142,6 +162,11 @@ public final class OffsetReads {
             } else if (by == Committer.TOOL) {
                 marks.add(Tally.all(Disposition.SKIPPED, Math.max(from, reads.end), offset));
             }
+            if (by == Committer.SEEKER) {
+                noteJump(reads, offset);
+            } else {
+                reads.omitted(Disposition.SKIPPED).takeBelow(offset);
+            }
             for (Tallies omitted : reads.omitted.values()) {
                 omitted.takeBelow(from);
                 Tallies passed = new Tallies(Ledger.TALLIES);
@@ -158,7 +183,7 @@ public final class OffsetReads {
         long start = Math.min(reads.first, offset);
         boolean mayHaveRead = switch (by) {
             case OWNER, TOOL -> false;
-            case CLASSIC -> start <= inheritedEnd;
+            case CLASSIC, SEEKER -> start <= inheritedEnd;
             case PULL -> start <= inheritedEnd || reads.first == Long.MAX_VALUE;
         };
         return Tally.all(mayHaveRead ? Disposition.UNKNOWN : Disposition.BEFORE_START, from, start);
