@@ -260,6 +260,11 @@ final class NodeAssembly {
                 store.logSpace()::reclaimableBytes,
                 network.server()::requestBytes);
         OverrideFeed.start(settings, meta, network.server(), store, disk);
+        settings.onChange(now -> network.addresses().joinFrom(now.joinFrom()));
+        settings.sized(
+                NodeSizing.of(config),
+                network.loops().all().size(),
+                network.server().responses().limit());
         Partitions partitions = new Partitions();
         TierStore tier = TierService.store(config, counters.tier(), meta, storage.metaForwarder());
         if (tier.isConfigured()) {

@@ -9,6 +9,7 @@ import io.raftmq.broker.monitor.log.LogLines;
 import io.raftmq.client.wire.Build;
 import java.io.PrintWriter;
 import java.security.Security;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -98,6 +99,22 @@ final class NodeProcess {
             err.flush();
         }
         return exitCode.get();
+    }
+
+    /** Log rotation tools send SIGHUP, on which the JVM would exit. By reflection, since javac's warning of this API cannot be suppressed. */
+    static void ignoreHangups(PrintWriter err) {
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            signal.getMethod("handle", signal, handler)
+                    .invoke(
+                            null,
+                            signal.getConstructor(String.class).newInstance("HUP"),
+                            handler.getField("SIG_IGN").get(null));
+        } catch (ReflectiveOperationException e) {
+            err.println("warning: SIGHUP cannot be ignored: " + Objects.requireNonNullElse(e.getCause(), e));
+            err.flush();
+        }
     }
 
     /** The addresses, and every setting that differs from its default. */

@@ -1,6 +1,7 @@
 package io.raftmq.broker;
 
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.cluster.identity.DataDirectory;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.ConfigException;
 import io.raftmq.broker.config.LoadedConfig;
@@ -67,6 +68,9 @@ final class ServerCommand implements Callable<Integer> {
             }
             out.println(problems.isEmpty() ? "OK" : String.join(System.lineSeparator(), problems));
             loaded.warnings().forEach(warning -> out.println("warning: " + warning));
+            // Only a warning: the check may run on another host or as another user than the node.
+            DataDirectory.problem(config.dataDir(), config.nodeId())
+                    .ifPresent(problem -> out.println("warning: data.dir is not usable: " + problem));
             if (problems.isEmpty()) {
                 loaded.values()
                         .forEach(value -> out.println(
@@ -75,6 +79,7 @@ final class ServerCommand implements Callable<Integer> {
             out.flush();
             return problems.isEmpty() ? NodeProcess.STOPPED : NodeProcess.BAD_CONFIGURATION;
         }
+        NodeProcess.ignoreHangups(err);
         return NodeProcess.run(loaded, err);
     }
 }

@@ -3,6 +3,8 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.Admin;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
@@ -271,6 +273,64 @@ class ClassicDeadLettersTest {
     }
 
     @Test
+    void skipAndDlqTakeTheClientsMsgIdEvenAfterTheOriginalIsDeleted() throws Exception {
+        String msgId = "7F00000100002A9F0000000000000ABC";
+        join("logged", 0, true);
+        send(Message.builder(name).tag("paid").uniqueId(msgId).body("poison"));
+        assertThat(command("group skip-message logged " + msgId)).contains("skipped " + id(0));
+        assertThat(command("dlq show logged " + msgId)).contains("poison");
+        Orders.command(single.node, 1, "dlq delete logged --id " + msgId.replace('C', 'D'));
+
+        trimTo(1);
+        RestClient http = new RestClient(single.node.httpPort());
+        assertThat(http.call(null, "GET /groups/logged/dead-letters/" + msgId, "")
+                        .toString())
+                .startsWith("200")
+                .contains(id(0).toString());
+        assertThat(command("dlq delete logged --id " + msgId)).contains("deleted 1");
+    }
+
+    @Test
+    void aTrimResetsAnOrderlyConsumerThatIsOnADeletedMessage() throws Exception {
+        join("orderly", 4, true);
+        member.tryLock();
+        pull(name);
+        commit(name, 1);
+        trimTo(1);
+        assertThat(member.pull(3).code()).isZero();
+
+        trimTo(2);
+        Command moved = member.pull(3);
+        assertThat(moved.code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+        assertThat(moved.number("nextBeginOffset")).isEqualTo(2);
+        assertThat(admin.groupLedger(name).counts(name).of(GroupLedger.Part.DELETED_BY_RETENTION))
+                .isOne();
+    }
+
+    @Test
+    void commandsSayWhatTheyDidNotDo() throws Exception {
+        joinWithRetryTopic("invoices", 2);
+        sendBack(name, 0, AN_HOUR);
+        assertThat(command("group describe invoices")).contains("group invoices, classic");
+        assertThat(command("group skip invoices --topic invoices")).contains("retries are not skipped", retries);
+        for (int i = 0; i < 2; i++) {
+            assertThat(command("group pause invoicse")).contains("did you mean invoices?", "no consumer has joined it");
+        }
+        assertThat(command("group pause invoices")).contains("PAUSED").doesNotContain("warning");
+    }
+
+    @Test
+    void aClientIdIsADuplicateOnlyIfTheOlderConnectionStillSendsHeartbeats() throws Exception {
+        join("reconnected", 0, false);
+        try (ClassicMember newer = new ClassicMember(single.node, name, name, name)) {
+            newer.join().join();
+            assertThat(admin.groupRefusals(name).toString()).doesNotContain("duplicate-client");
+            member.join();
+            Nodes.await("the report", () -> admin.groupRefusals(name).toString().contains("duplicate-client"));
+        }
+    }
+
+    @Test
     void aSkipAfterAResetPassesAMessageThatAlsoWaitsForARetry() throws Exception {
         joinWithRetryTopic("rewound", 2);
         sendBack(name, 0, AN_HOUR);
@@ -323,6 +383,15 @@ class ClassicDeadLettersTest {
                     .isEqualTo(offset % 2 == 0 ? Place.FILTERED : Place.COMMITTED);
         }
         assertThat(place(40)).isEqualTo(Place.SKIPPED);
+    }
+
+    private static String command(String words) {
+        return Orders.command(single.node, 0, words);
+    }
+
+    private void trimTo(long offset) {
+        admin.trimTopic(
+                name, admin.previewTrim(new TopicPartition(name, 0), offset).plan());
     }
 
     private Message.Builder ownCopy(String uniqueId) {

@@ -199,7 +199,9 @@ class ConsoleTest {
     @Test
     void aTopicIsCreatedChangedAuditedAndDeleted() throws Exception {
         act("topic-create", "topic", "life", "partitions", 1, "replicas", 1, "retention", "7d", "flush", "ASYNC");
-        assertThat(page("/topics/life")).contains("7 days", "ASYNC");
+        assertThat(page("/topics/life"))
+                .contains("7 days", "ASYNC", "No standby site")
+                .containsPattern(">\\s*(DELETE|REFUSE)");
         assertThat(post("boss", "/actions/topic-alter", "topic", "life", "retention-bytes", "10")
                         .body())
                 .contains("has no unit");

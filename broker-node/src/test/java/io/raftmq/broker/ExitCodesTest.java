@@ -71,10 +71,15 @@ class ExitCodesTest {
         Started node = start(settings);
         Nodes.await("its log elsewhere", () -> Files.readString(node.output).contains("serves clients at"));
         assertThat(node.output).content().contains("log.file is not writable", "standard output");
+        assertThat(new ProcessBuilder("sh", "-c", "kill -HUP " + node.process.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
 
         Files.createDirectory(log.getParent());
         assertThat(end(start(settings, "--check-config")).code).isZero();
         assertThat(log).as("made by the node, whose user may be another").doesNotExist();
+        assertThat(node.output).content().as("SIGHUP is ignored").doesNotContain("signal to terminate");
     }
 
     @Test

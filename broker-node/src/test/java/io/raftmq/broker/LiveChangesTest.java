@@ -122,6 +122,9 @@ class LiveChangesTest {
                 .containsPattern("scrub.rate +1,2,3 +yes +cluster override +32MiB");
         assertThat(cli(3, 0, "config get rack --node 1 --json")).contains("\"origin\":\"DEFAULT\"", "\"live\":false");
         assertThat(cli(1, 0, "cluster audit-log")).contains("ALTER_CONFIG");
+        assertThat(Integer.parseInt(setting(2, "node.readers").value()))
+                .as("a derived size")
+                .isPositive();
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,12 +32,14 @@ public final class NodeAddresses implements AutoCloseable {
     /** Strangers may call often; name servers are asked no more often for their sake. */
     private static final long LOOKUPS_APART_MS = 1_000;
 
-    private final boolean any;
     private final Set<String> configured = new HashSet<>();
     private final Names names;
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("node-names", true));
     private final AtomicBoolean lookupAhead = new AtomicBoolean();
+    private Set<String> joining;
+    private Set<String> members = Set.of();
+    private volatile boolean any;
     private volatile Set<String> hosts;
     private volatile Set<InetAddress> addresses = Set.of();
     /** By host; touched by the lookup thread alone once the constructor is done. */
@@ -55,23 +58,40 @@ public final class NodeAddresses implements AutoCloseable {
     NodeAddresses(BrokerConfig config, Names names) {
         this.names = names;
         any = config.joinFrom().contains(ANY);
-        configured.addAll(config.joinFrom());
-        configured.remove(ANY);
+        joining = config.joinFrom();
         configured.add(config.advertisedHost());
         config.initialNodes().stream().map(NodeEndpoint::host).forEach(configured::add);
-        hosts = Set.copyOf(configured);
+        hosts = wantedHosts();
         lookUp();
     }
 
     /** Takes in the nodes of a newer image. */
-    public void update(MetadataImage image) {
-        Set<String> wanted = new HashSet<>(configured);
-        image.nodes().values().stream().filter(node -> node.registered()).forEach(node -> {
-            wanted.add(node.client().host());
-            wanted.add(node.raft().host());
-        });
+    public synchronized void update(MetadataImage image) {
+        members = image.nodes().values().stream()
+                .filter(node -> node.registered())
+                .flatMap(node -> Stream.of(node.client().host(), node.raft().host()))
+                .collect(Collectors.toSet());
+        refresh();
+    }
+
+    /** Replaces the hosts of {@code cluster.join-from}. */
+    public synchronized void joinFrom(Set<String> allowed) {
+        joining = allowed;
+        any = allowed.contains(ANY);
+        refresh();
+    }
+
+    private Set<String> wantedHosts() {
+        return Stream.of(configured, joining, members)
+                .flatMap(Set::stream)
+                .filter(host -> !host.equals(ANY))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private void refresh() {
+        Set<String> wanted = wantedHosts();
         if (!wanted.equals(hosts)) {
-            hosts = Set.copyOf(wanted);
+            hosts = wanted;
             lookUpIn(0);
         }
     }

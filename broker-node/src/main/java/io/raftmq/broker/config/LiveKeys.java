@@ -41,6 +41,7 @@ public final class LiveKeys {
             config -> config.storage().scrubRate()));
 
     private static final Pattern LOGGER_KEY = Pattern.compile("log\\.level\\.(?!(?i:root)$)[\\w$][\\w$.]{0,199}");
+    private static final Pattern HOST = Pattern.compile("\\*|[\\w.-]+|\\[?(\\p{XDigit}*:){2}[\\p{XDigit}:.]*]?");
     private static final int MAX_CHARS = 255;
     private static final int MIN_CONNECTIONS = 64;
 
@@ -54,6 +55,7 @@ public final class LiveKeys {
                 || key.equals(Setting.ROCKETMQ_NAMESPACES.key())
                 || key.equals(Setting.DISK_FULL_POLICY.key())
                 || key.equals(Setting.DEFAULTS_RELEASE.key())
+                || key.equals(Setting.CLUSTER_JOIN_FROM.key())
                 || Setting.of(key).filter(NUMBERS::containsKey).isPresent();
     }
 
@@ -94,6 +96,8 @@ public final class LiveKeys {
             return flag(key, text);
         } else if (key.equals(Setting.DEFAULTS_RELEASE.key())) {
             return oneOf(key, text, RELEASES);
+        } else if (key.equals(Setting.CLUSTER_JOIN_FROM.key())) {
+            return hosts(key, text);
         }
         Setting setting = Setting.of(key).orElseThrow();
         long number;
@@ -120,6 +124,18 @@ public final class LiveKeys {
         } catch (ValueException e) {
             throw refusal(key, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static String hosts(String key, String text) throws ConfigException {
+        List<String> hosts = SettingValues.split(text).stream().sorted().toList();
+        for (String host : hosts) {
+            if (!HOST.matcher(host).matches()) {
+                throw refusal(
+                        key,
+                        "'" + host + "' is not a host name, an IP address or *; ports and ranges are not supported");
+            }
+        }
+        return String.join(",", hosts);
     }
 
     private static String oneOf(String key, String text, List<String> choices) throws ConfigException {

@@ -1,8 +1,10 @@
 package io.raftmq.broker.config;
 
+import io.raftmq.client.wire.proto.ConfigEntry;
 import io.raftmq.client.wire.proto.ConfigOverride;
 import io.raftmq.meta.model.MetadataImage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -21,6 +23,7 @@ public final class LiveSettings {
     private final List<Consumer<SettingsInForce>> ofProcess = new ArrayList<>();
     private List<ConfigOverride> overrides = List.of();
     private long index;
+    private volatile Map<Setting, Long> sizes = Map.of();
     private volatile boolean controlsLogging;
     private volatile SettingsInForce current;
     private volatile @Nullable ReleaseDefaults lastDefaults;
@@ -44,6 +47,37 @@ public final class LiveSettings {
             lastDefaults = known;
         }
         return known;
+    }
+
+    /** Notes the sizes with which the node runs, for the settings in which 0 means "derive it". */
+    public void sized(NodeSizing sizing, int loops, long responseBytes) {
+        sizes = Map.of(
+                Setting.NODE_LOOPS,
+                (long) loops,
+                Setting.NODE_READERS,
+                (long) sizing.readers(),
+                Setting.NODE_WORKERS,
+                (long) sizing.workers(),
+                Setting.NODE_MAX_REPLICAS,
+                (long) config.limits().replicaLimit(),
+                Setting.STATE_JOBS,
+                (long) sizing.stateJobs(),
+                Setting.STATE_CACHE_BYTES,
+                sizing.stateCacheBytes(),
+                Setting.NET_MAX_RESPONSE_MEMORY,
+                responseBytes);
+    }
+
+    /** All settings for an operator, with derived sizes and the defaults of the cluster's release filled in. */
+    public List<ConfigEntry> describe(MetadataImage image) {
+        Map<String, String> derived = new HashMap<>();
+        sizes.forEach(
+                (setting, size) -> derived.put(setting.key(), setting.kind().text(size)));
+        return defaults(image).entries().stream()
+                .map(entry -> entry.toBuilder()
+                        .setValue(derived.getOrDefault(entry.getKey(), entry.getValue()))
+                        .build())
+                .toList();
     }
 
     /** What would be in force with these overrides. */

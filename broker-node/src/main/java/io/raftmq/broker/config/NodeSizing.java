@@ -3,7 +3,6 @@ package io.raftmq.broker.config;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.VMOption;
-import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
@@ -52,9 +51,10 @@ public record NodeSizing(
                         + " state write buffer %d MiB, state jobs %d, event loops %d, readers %d, workers %d",
                 machine.cores(),
                 machine.memoryBytes() / MIB,
-                machine.heapBytes() / MIB,
+                jvmOption("MaxHeapSize", machine.heapBytes()) / MIB,
                 ManagementFactory.getGarbageCollectorMXBeans().stream()
-                        .map(GarbageCollectorMXBean::getName)
+                        .map(bean -> collector(bean.getName()))
+                        .distinct()
                         .collect(Collectors.joining(", ")),
                 jvmOption("MaxDirectMemorySize", machine.heapBytes()) / MIB,
                 stateCacheBytes / MIB,
@@ -63,6 +63,16 @@ public record NodeSizing(
                 loops,
                 readers,
                 workers);
+    }
+
+    /** A collector's usual name, from that of one of its management beans. */
+    static String collector(String bean) {
+        String family = bean.split(" ", 2)[0];
+        return switch (family) {
+            case "Copy", "MarkSweepCompact" -> "serial collector";
+            case "PS" -> "parallel collector";
+            default -> family;
+        };
     }
 
     private static long jvmOption(String name, long unset) {

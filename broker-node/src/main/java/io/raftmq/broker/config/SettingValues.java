@@ -2,6 +2,7 @@ package io.raftmq.broker.config;
 
 import io.raftmq.client.wire.proto.ConfigOrigin;
 import io.raftmq.client.wire.text.Booleans;
+import io.raftmq.client.wire.text.NearestName;
 import io.raftmq.client.wire.text.Secrets;
 import io.raftmq.client.wire.text.ValueException;
 import java.nio.file.InvalidPathException;
@@ -298,7 +299,7 @@ final class SettingValues {
         return split(text(setting));
     }
 
-    private static Set<String> split(String list) {
+    static Set<String> split(String list) {
         return Stream.of(list.split(",", -1))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())

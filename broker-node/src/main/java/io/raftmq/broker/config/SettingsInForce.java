@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,6 +22,7 @@ public final class SettingsInForce {
     private static final int SPARE_CONNECTIONS = 16;
 
     private final Map<String, ConfigEntry> entries;
+    private final Set<String> startupHosts;
     private final List<String> problems = new ArrayList<>();
     private final boolean separatesNamespaces;
 
@@ -28,6 +30,7 @@ public final class SettingsInForce {
     SettingsInForce(BrokerConfig config, ScaledDefaults machine, List<ConfigOverride> overrides) {
         Map<String, ConfigEntry> startup = config.startupValues().entries(config);
         entries = new LinkedHashMap<>(startup);
+        startupHosts = config.joinFrom();
         overrides.stream()
                 .filter(each -> each.getNodeId() == 0 && !each.getKey().equals(ClusterOrigin.KEY))
                 .forEach(each -> lay(each, ConfigOrigin.ORIGIN_CLUSTER_OVERRIDE));
@@ -100,6 +103,12 @@ public final class SettingsInForce {
         return policy == null || policy.getValue().equals("delete");
     }
 
+    /** The hosts of {@code cluster.join-from}. */
+    public Set<String> joinFrom() {
+        return SettingValues.split(Objects.requireNonNull(entries.get(Setting.CLUSTER_JOIN_FROM.key()))
+                .getValue());
+    }
+
     /** Empty if {@code defaults.release} is auto. */
     Optional<Release> chosenRelease() {
         return Optional.ofNullable(entries.get(Setting.DEFAULTS_RELEASE.key()))
@@ -141,6 +150,10 @@ public final class SettingsInForce {
             hazards.add("the disk is " + diskUsedPercent
                     + " % full, so disk.full.policy=delete could delete unconsumed messages now");
         }
+        if (before.admitsStartupHosts() && !admitsStartupHosts()) {
+            hazards.add("cluster.join-from would no longer include all of " + startupHosts
+                    + ", which could lock out nodes that connect from there");
+        }
         long limit = number(Setting.NET_MAX_CONNECTIONS);
         long forClients = limit - limit / 16; // the rest is reserved for other nodes
         if (isLowered(Setting.NET_MAX_CONNECTIONS, before) && forClients < openConnections + SPARE_CONNECTIONS) {
@@ -148,6 +161,10 @@ public final class SettingsInForce {
                     + " could lock out administrators");
         }
         return hazards;
+    }
+
+    private boolean admitsStartupHosts() {
+        return joinFrom().contains("*") || joinFrom().containsAll(startupHosts);
     }
 
     private boolean isLowered(Setting setting, SettingsInForce before) {

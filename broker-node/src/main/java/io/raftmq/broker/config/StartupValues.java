@@ -24,6 +24,10 @@ public final class StartupValues {
                 entries.put(value.key(), entry(value.key(), value.text(), values.origin(value.key()), value.source()));
             }
         } else {
+            String joinFrom = Setting.CLUSTER_JOIN_FROM.key();
+            entries.put(
+                    joinFrom,
+                    entry(joinFrom, String.join(",", config.joinFrom()), ConfigOrigin.ORIGIN_COMMAND_LINE, ""));
             LiveKeys.NUMBERS.forEach((setting, value) -> entries.put(
                     setting.key(),
                     entry(

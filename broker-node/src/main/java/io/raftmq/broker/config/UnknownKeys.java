@@ -1,5 +1,6 @@
 package io.raftmq.broker.config;
 
+import io.raftmq.client.wire.text.NearestName;
 import io.raftmq.client.wire.text.TextFiles;
 import java.util.List;
 import java.util.Locale;

@@ -6,6 +6,7 @@ import io.raftmq.broker.config.BrokerConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +70,17 @@ class NodeAddressesTest {
         names.put("b", NEW);
         awaitKnown(NEW);
         assertThat(addresses.contains(OLD)).isFalse();
+    }
+
+    @Test
+    void theHostsThatMayJoinCanChange() {
+        addresses.joinFrom(Set.of("*"));
+        assertThat(addresses.contains(STRANGER)).isTrue();
+        names.put("d", NEW);
+        addresses.joinFrom(Set.of("d"));
+        awaitKnown(NEW);
+        assertThat(addresses.contains(OLD)).isTrue();
+        assertThat(addresses.contains(STRANGER)).isFalse();
     }
 
     @Test

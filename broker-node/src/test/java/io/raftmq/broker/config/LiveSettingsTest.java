@@ -68,9 +68,20 @@ class LiveSettingsTest {
     void noPathKeyOrAccessSettingIsLive() {
         assertThat(Setting.values())
                 .filteredOn(setting -> LiveKeys.isLive(setting.key()))
-                .hasSize(12)
+                .hasSize(13)
                 .noneMatch(setting ->
                         setting.kind() == ValueKind.PATH || setting.key().matches(".*(access|tls|admin).*"));
+    }
+
+    @Test
+    void joinFromIsLiveButDroppingAConfiguredHostIsAHazard() throws Exception {
+        LiveSettings settings = node("cluster.join-from=nat");
+        SettingsInForce wider = settings.trial(List.of(override(0, "cluster.join-from", "nat, mq4,::1")));
+        assertThat(wider.joinFrom()).containsOnly("nat", "mq4", "::1");
+        assertThat(wider.hazards(settings.current(), 0, 0)).isEmpty();
+        assertThat(settings.trial(List.of(override(0, "cluster.join-from", "mq4")))
+                        .hazards(wider, 0, 0))
+                .hasSize(1);
     }
 
     @Test
@@ -81,6 +92,9 @@ class LiveSettingsTest {
         for (String wrong : List.of(
                 "scrub.rate=1",
                 "scrub.rate=fast",
+                "cluster.join-from=mq4:9711",
+                "cluster.join-from=10.0.0.0/8",
+                "cluster.join-from=mq4 mq5",
                 "scrub.rate=",
                 "log.level=loud",
                 "log.level.ROOT=off",

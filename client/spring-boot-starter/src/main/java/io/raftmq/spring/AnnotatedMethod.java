@@ -23,6 +23,7 @@ import org.springframework.core.MethodIntrospector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.SynthesizingMethodParameter;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -89,6 +90,12 @@ final class AnnotatedMethod<A extends Annotation> {
     /** Returns another annotation of the method, or null. */
     <B extends Annotation> @Nullable B find(Class<B> type) {
         return AnnotatedElementUtils.findMergedAnnotation(declared, type);
+    }
+
+    /** Whether Spring hands calls of the method to an executor. */
+    boolean isAsync() {
+        return AopUtils.isAopProxy(bean)
+                && (find(Async.class) != null || AnnotatedElementUtils.hasAnnotation(beanType, Async.class));
     }
 
     Class<?> returnType() {

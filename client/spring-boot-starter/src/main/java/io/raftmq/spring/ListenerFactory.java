@@ -35,6 +35,12 @@ record ListenerFactory(
         }
         List<ListenerContainer> containers = new ArrayList<>();
         for (var method : methods) {
+            if (method.isAsync()) {
+                LoggerFactory.getLogger(ListenerFactory.class)
+                        .warn(
+                                "{} is @Async, so its messages are acknowledged before they are processed, and lost if it fails; remove @Async, since listeners have their own threads",
+                                method);
+            }
             ListenerContainer container = create(method, errorHandler(method, defaultHandlers));
             for (ListenerContainer other : containers) {
                 ListenerOptions.conflict(container.options(), other.options()).ifPresent(reason -> {

@@ -2,13 +2,21 @@ package io.raftmq.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.raftmq.client.Message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.SendTo;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 
 class UnsupportedListenersTest {
     static class OutgoingMessage {
@@ -73,6 +81,32 @@ class UnsupportedListenersTest {
 
         @RaftMqListener(topics = "t", group = "g", revision = "2")
         void other(String text) {}
+    }
+
+    @EnableAsync
+    static class Asynchronous {
+        @Async
+        @RaftMqListener(topics = "t", group = "g")
+        public void on(String text) {}
+    }
+
+    @Test
+    void anAsyncListenerStartsWithAWarning() {
+        Logger logger = (Logger) LoggerFactory.getLogger(ListenerFactory.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        logger.setLevel(Level.WARN);
+        try {
+            new FakeClient()
+                    .runner()
+                    .withBean(Asynchronous.class)
+                    .run(context -> assertThat(context).hasNotFailed());
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(lines);
+        }
+        assertThat(lines.list.toString()).contains("Asynchronous.on is @Async");
     }
 
     static Object[][] listeners() {

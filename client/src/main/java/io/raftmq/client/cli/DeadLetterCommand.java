@@ -15,6 +15,7 @@ import io.raftmq.client.ops.MessageOps;
 import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.ops.json.MessageJson;
 import io.raftmq.client.ops.json.ResultJson;
+import io.raftmq.client.ops.search.IdResolver;
 import io.raftmq.client.wire.text.Counts;
 import io.raftmq.client.wire.text.Times;
 import java.io.IOException;
@@ -65,8 +66,9 @@ final class DeadLetterCommand {
             throws IOException {
         try (RaftMqClient client = root.connect()) {
             Admin admin = client.admin();
-            warnOfDenied(admin, group, filter(which).topic());
-            DeadLetterPage page = admin.deadLetters(group, filter(which), null, max);
+            DeadLetterFilter selected = filter(group, which);
+            warnOfDenied(admin, group, selected.topic());
+            DeadLetterPage page = admin.deadLetters(group, selected, null, max);
             warnOfPending(page);
             Table table =
                     new Table("ID", "TOPIC", "REASON", "ATTEMPTS", "FIRST FAILURE", "LAST FAILURE", "KEYS", "NOTE");
@@ -102,7 +104,7 @@ final class DeadLetterCommand {
                             description = "Only this topic; default: all topics the group subscribes to")
                     @Nullable
                     String topic) {
-        MessageId messageId = MessageId.parse(id);
+        MessageId messageId = letterId(group, id);
         try (RaftMqClient client = root.connect()) {
             Optional<DeadLetter> found = MessageOps.deadLetter(client.admin(), group, topic, messageId);
             if (found.isEmpty()) {
@@ -139,7 +141,7 @@ final class DeadLetterCommand {
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
             @ArgGroup(validate = false) @Nullable Which which)
             throws IOException {
-        DeadLetterFilter selected = filter(which);
+        DeadLetterFilter selected = filter(group, which);
         try (RaftMqClient client = root.connect()) {
             warnOfDenied(client.admin(), group, selected.topic());
             // Not root.text(), which would hide a full disk.
@@ -177,7 +179,7 @@ final class DeadLetterCommand {
             @ArgGroup(validate = false) @Nullable Which which,
             @Option(names = "--all", description = "Select all dead letters; required if no filter option is given")
                     boolean all) {
-        DeadLetterFilter selected = selection(which, all);
+        DeadLetterFilter selected = selection(group, which, all);
         return root.show(admin -> {
             warnOfDenied(admin, group, selected.topic());
             long resent = admin.resendDeadLetters(group, selected);
@@ -193,7 +195,7 @@ final class DeadLetterCommand {
                     boolean all,
             @Mixin DeletionOptions options)
             throws IOException {
-        DeadLetterFilter selected = selection(which, all);
+        DeadLetterFilter selected = selection(group, which, all);
         if (which != null && which.until != null) {
             Times.requireNoMonths(which.until);
         }
@@ -227,8 +229,8 @@ final class DeadLetterCommand {
         }
     }
 
-    private DeadLetterFilter selection(@Nullable Which which, boolean all) {
-        DeadLetterFilter selected = filter(which);
+    private DeadLetterFilter selection(String group, @Nullable Which which, boolean all) {
+        DeadLetterFilter selected = filter(group, which);
         if (!MessageOps.isExplicit(selected, all)) {
             throw new IllegalArgumentException(
                     "select dead letters with a filter option such as --id or --key, or use --all");
@@ -236,16 +238,25 @@ final class DeadLetterCommand {
         return selected;
     }
 
-    private DeadLetterFilter filter(@Nullable Which which) {
+    private DeadLetterFilter filter(String group, @Nullable Which which) {
         return which == null
                 ? DeadLetterFilter.all()
                 : new DeadLetterFilter(
                         which.topic,
-                        which.id == null ? null : MessageId.parse(which.id),
+                        which.id == null ? null : letterId(group, which.id),
                         which.key,
                         which.tag,
                         which.from == null ? null : Positions.time(root, which.from),
                         which.until == null ? null : Positions.time(root, which.until));
+    }
+
+    private MessageId letterId(String group, String id) {
+        if (!IdResolver.needsSearch(id)) {
+            return MessageId.parse(id);
+        }
+        try (RaftMqClient client = root.connect()) {
+            return IdResolver.resolveLetter(client.admin(), group, id);
+        }
     }
 
     /** Which dead letters are meant. */

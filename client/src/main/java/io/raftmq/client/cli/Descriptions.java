@@ -17,11 +17,13 @@ import io.raftmq.client.ops.json.ClusterJson;
 import io.raftmq.client.ops.json.GroupJson;
 import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.ops.json.TopicJson;
+import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.text.Counts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +85,8 @@ final class Descriptions {
     /** @param inherited the disk-full policy of a topic that sets none; null if it is not known */
     static String text(TopicDescription topic, @Nullable String inherited) {
         TopicSettings settings = topic.settings();
-        return "topic " + topic.name() + " (uid " + Long.toHexString(topic.uid()) + ")"
+        return "topic " + topic.name() + " (uid " + Long.toHexString(topic.uid()) + ") (" + topic.uid()
+                + " in logs and object names)"
                 + ", replicas " + settings.replicationFactor()
                 + (settings.standbyReplicas() == null ? "" : ", standby replicas " + settings.standbyReplicas())
                 + ", retention " + retention(settings.retention())
@@ -127,10 +130,10 @@ final class Descriptions {
                     p.filtered());
         }
         long filtered = report.filtered();
-        String text = "group " + group.group() + ", " + group.mode() + (group.classic() ? " (RocketMQ clients)" : "")
+        String text = "group " + group.group() + ", " + mode(group) + (group.classic() ? " (RocketMQ clients)" : "")
                 + ", subscription version "
                 + group.subscriptionVersion() + ", revision " + group.revision() + " "
-                + Printable.line(group.subscriptions())
+                + Printable.line(filters(group))
                 + ", members " + group.members()
                 + ", lag " + report.lag() + (filtered > 0 ? ", dropped by the filter " + filtered : "") + "\nsettings: "
                 + (group.classic() ? classicText(group.settings()) : text(group.settings()))
@@ -143,6 +146,19 @@ final class Descriptions {
         return Shown.of(
                 progress.isEmpty() ? text : text + "\n" + table + SlowestMembers.note(group, progress),
                 GroupJson.GROUP.json(report));
+    }
+
+    static String mode(GroupDescription group) {
+        if (!group.classic()) {
+            return group.mode().name();
+        }
+        return group.mode() == GroupDescription.Mode.BROADCAST ? "classic,BROADCAST" : "classic";
+    }
+
+    private static Map<String, String> filters(GroupDescription group) {
+        Map<String, String> shown = new TreeMap<>(group.subscriptions());
+        shown.replaceAll((topic, filter) -> FilterSyntax.shown(filter));
+        return shown;
     }
 
     static Shown current(String group, List<CurrentMessage> messages) {

@@ -17,6 +17,7 @@ import io.raftmq.client.ops.UsageTotals;
 import io.raftmq.client.ops.Warned;
 import io.raftmq.client.ops.json.GroupJson;
 import io.raftmq.client.ops.json.ResultJson;
+import io.raftmq.client.ops.search.IdResolver;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -159,17 +160,18 @@ final class GroupCommand {
 
     private Shown change(Admin admin, String group, GroupSettings change) {
         Optional<GroupDescription> before = admin.describeGroup(group);
-        GroupSettings now = admin.alterGroup(group, change);
+        Warned<GroupSettings> altered = GroupOps.alter(admin, group, change);
+        GroupSettings now = root.warnOf(altered);
         if (change.equals(GroupSettings.unchanged())) {
             root.warn(Warned.NOTHING_GIVEN);
         }
         before.ifPresent(known -> warnOfNoEffect(known, change));
-        if (before.isEmpty()) {
-            root.warn("no consumer has joined a group named " + group + " yet; the settings apply when one does");
-        }
+
         boolean classic = before.isPresent() && before.get().classic();
         String text = classic && change.paused() != null ? Descriptions.classicText(now) : Descriptions.text(now);
-        return Shown.of("group " + group + ": " + text, GroupJson.SETTINGS.json(now));
+        String unused =
+                altered.warnings().isEmpty() || change.paused() == null ? "" : ", but no consumer has joined it";
+        return Shown.of("group " + group + ": " + text + unused, GroupJson.SETTINGS.json(now));
     }
 
     private void warnOfNoEffect(GroupDescription group, GroupSettings change) {
@@ -238,7 +240,7 @@ final class GroupCommand {
                             description = "Topic whose backlog is skipped")
                     String topic,
             @Option(names = "--dry-run", description = DRY_RUN) boolean dryRun) {
-        return root.show(admin -> Positions.moved(GroupOps.skip(admin, group, topic, dryRun), dryRun));
+        return root.show(admin -> Positions.moved(root.warnOf(GroupOps.skip(admin, group, topic, dryRun)), dryRun));
     }
 
     @Command(description = "Shows the messages that a group is working on or stuck on, and which client holds each.")
@@ -258,9 +260,11 @@ final class GroupCommand {
             description = "Moves one message to a group's dead letter queue, so that the group continues after it.")
     int skipMessage(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
-            @Parameters(paramLabel = "ID", description = "Message id, as group current shows it") String id) {
-        MessageId message = MessageId.parse(id);
+            @Parameters(paramLabel = "ID", description = "Message id, as group current or a RocketMQ client shows it")
+                    String id) {
+        IdResolver.check(id);
         return root.show(admin -> {
+            MessageId message = IdResolver.resolve(admin, id);
             boolean skipped = admin.skipMessage(group, message);
             String text = skipped
                     ? "skipped " + message + ": it is now a dead letter of group " + group

@@ -27,7 +27,7 @@ record LedgerText(GroupLedger ledger, boolean byPartition) implements Shown {
             case COMMITTED -> "committed";
             case FILTERED -> "filtered out";
             case EXPIRED -> "expired";
-            case SKIPPED -> "skipped by an operator";
+            case SKIPPED -> "skipped by a reset or seek";
             case DELETED_BY_RETENTION -> "deleted unread by retention or trim";
             case DELETED_FOR_SPACE -> "deleted unread for space";
             case LOST -> "lost to corruption";
@@ -65,6 +65,9 @@ record LedgerText(GroupLedger ledger, boolean byPartition) implements Shown {
                         lines.add("The parts of " + each.topic() + "/" + each.partition() + " differ from its total by "
                                 + each.counts().discrepancy() + ". This is a bug: please report it."));
         ledger.notes().forEach(note -> lines.add(note.text()));
+        if (ledger.counts().of(GroupLedger.Part.SKIPPED) > 0) {
+            lines.add("Skipped includes messages that consumers had already received, and may have processed.");
+        }
         if (!lines.isEmpty()) {
             sections.add(lines.stream().map(Printable::line).collect(Collectors.joining("\n")));
         }

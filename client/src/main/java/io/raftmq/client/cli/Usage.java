@@ -71,7 +71,7 @@ final class Usage {
             boolean paused = group.map(known -> known.settings().paused()).orElse(false);
             table.row(
                     name,
-                    paused ? mode + ",PAUSED" : mode,
+                    group.map(Descriptions::mode).orElse(mode.name()) + (paused ? ",PAUSED" : ""),
                     members,
                     totals == null ? "?" : totals.lag(),
                     totals == null ? "?" : totals.deadLetters(),

@@ -10,12 +10,15 @@ import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupDescription.Progress;
 import io.raftmq.client.GroupLedger;
+import io.raftmq.client.GroupSettings;
 import io.raftmq.client.OffsetMove;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.text.NearestName;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +40,31 @@ public final class GroupOps {
 
     public static GroupLedger ledger(Admin admin, String group, @Nullable String topic) {
         return admin.groupLedger(group, topic == null ? List.of() : List.of(topic), LEDGER_WAIT);
+    }
+
+    /** Settings may precede a group's first consumer, so a name that none has used is only warned of. */
+    public static Warned<GroupSettings> alter(Admin admin, String group, GroupSettings change) {
+        List<String> warnings = hasHadConsumers(admin, group) ? List.of() : List.of(unusedName(admin, group));
+        return new Warned<>(admin.alterGroup(group, change), warnings);
+    }
+
+    public static Warned<GroupSettings> setPaused(Admin admin, String group, boolean paused) {
+        return alter(admin, group, GroupSettings.unchanged().withPaused(paused));
+    }
+
+    private static boolean hasHadConsumers(Admin admin, String group) {
+        return admin.describeGroup(group)
+                .filter(known -> known.classic() || known.subscriptionVersion() > 0)
+                .isPresent();
+    }
+
+    private static String unusedName(Admin admin, String group) {
+        List<String> others =
+                admin.listGroups().stream().filter(name -> !name.equals(group)).toList();
+        return "no consumer has joined a group named " + group + " yet; the settings apply when one does"
+                + NearestName.of(group, others)
+                        .map(name -> "; did you mean " + name + "?")
+                        .orElse("");
     }
 
     /** Also deletes a group that has offsets but no registration, such as that of a pull consumer. */
@@ -82,10 +110,28 @@ public final class GroupOps {
                 : apply(admin, group, topic, () -> Map.of(at, admin.resetOffset(group, at, start)));
     }
 
-    public static List<Reset> skip(Admin admin, String group, String topic, boolean dryRun) {
-        return dryRun
+    public static Warned<List<Reset>> skip(Admin admin, String group, String topic, boolean dryRun) {
+        String retries = SystemTopic.RETRY.of(group);
+        boolean hasRetries = admin.describeGroup(group)
+                .filter(known -> known.classic() && known.subscriptions().containsKey(retries))
+                .isPresent();
+        List<Reset> resets = dryRun
                 ? previewed(admin.previewReset(group, topic, StartFrom.latest()))
                 : apply(admin, group, topic, () -> admin.skipBacklog(group, topic));
+        List<String> warnings = new ArrayList<>();
+        if (hasRetries && topic.equals(retries)) {
+            warnings.add("only the retries that are due are skipped; scheduled ones still return");
+        } else if (hasRetries) {
+            warnings.add("a classic group's retries are not skipped: they return through " + retries
+                    + " until they succeed or become dead letters; raftmq group skip-message ends one");
+        }
+        if (resets.stream()
+                .map(reset -> reset.move().before())
+                .anyMatch(old -> old.outstanding() > 0 || old.inFlight() > 0)) {
+            warnings.add(
+                    "consumers may still process the messages that they have received; the ledger counts those as skipped");
+        }
+        return new Warned<>(resets, warnings);
     }
 
     private static List<Reset> previewed(List<OffsetMove> moves) {

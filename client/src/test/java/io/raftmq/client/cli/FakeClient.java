@@ -132,7 +132,7 @@ final class FakeClient implements RaftMqClient {
                     yield description((String) arguments[0], (int) arguments[1]);
                 }
                 case "describeGroup" -> Optional.empty();
-                case "groupRefusals" -> List.of();
+                case "groupRefusals", "listGroups" -> List.of();
                 case "previewDeleteTopic" ->
                     throw new RaftMqException(FailureCode.UNKNOWN_API, false, false, "as in 0.2.0");
                 case "deleteTopic" -> topics.remove(arguments[0]);

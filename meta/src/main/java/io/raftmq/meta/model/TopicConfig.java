@@ -110,6 +110,11 @@ public record TopicConfig(
                         : diskFullPolicy == DiskFullPolicy.DISK_FULL_DELETE);
     }
 
+    /** Whether disk pressure never deletes its unconsumed messages, whatever the nodes' default. */
+    public boolean isProtected() {
+        return !mayDeleteUnconsumed(true) || localRetention().isOn();
+    }
+
     /** Whether an append is answered only once it is synced. */
     public boolean syncBeforeAck() {
         return flush == FlushMode.SYNC;

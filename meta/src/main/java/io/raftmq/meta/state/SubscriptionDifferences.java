@@ -4,6 +4,7 @@ import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.TopicFilter;
+import io.raftmq.meta.model.UnnamedFilter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,7 +38,8 @@ final class SubscriptionDifferences {
                 lines.add(name(subscription) + " has no live member; for a while, messages that only it matches "
                         + (shared ? "are kept" : "stop their partitions") + " in case it returns");
             } else {
-                inUse.add(quoted(members.get(0)) + " subscribes to " + quoted(filter));
+                inUse.add(quoted(members.get(0)) + " subscribes to "
+                        + (filter.equals(UnnamedFilter.TEXT) ? "a filter that is not known yet" : quoted(filter)));
             }
         }
         if (subscribers == 0) {
@@ -58,7 +60,10 @@ final class SubscriptionDifferences {
     }
 
     static String name(TopicFilter subscription) {
-        return "topic " + subscription.topic() + ": the filter " + quoted(subscription.filter());
+        return "topic " + subscription.topic() + ": the filter "
+                + (subscription.filter().equals(UnnamedFilter.TEXT)
+                        ? "that is not known yet"
+                        : quoted(subscription.filter()));
     }
 
     private static String quoted(String text) {

@@ -7,9 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -128,6 +130,31 @@ public final class DataDirectory implements AutoCloseable {
     /** Reads the identity without locking or changing the directory. */
     public static Identity identityOf(Path path) throws IOException, IdentityException {
         return read(path.resolve(FILE));
+    }
+
+    /** Why this user could not open the directory for that node. Neither locks nor changes it, since the node may be running. */
+    public static Optional<String> problem(Path path, int nodeId) {
+        Path existing = path.toAbsolutePath();
+        while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        if (!Files.isDirectory(existing)) {
+            return Optional.of(existing + " is not a directory");
+        } else if (!Files.isWritable(existing)) {
+            return Optional.of("this user cannot write to " + existing);
+        }
+        try {
+            if (exists(path)) {
+                read(path.resolve(FILE), nodeId);
+            } else if (Files.exists(path)) {
+                refuseForeignContent(path);
+            }
+            return Optional.empty();
+        } catch (IdentityException e) {
+            return Optional.ofNullable(e.getMessage());
+        } catch (IOException e) {
+            return Optional.of(path + " cannot be read: " + e);
+        }
     }
 
     /** Whether a node has ever used the directory. */

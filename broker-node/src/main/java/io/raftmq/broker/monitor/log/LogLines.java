@@ -1,6 +1,7 @@
 package io.raftmq.broker.monitor.log;
 
 import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import io.raftmq.broker.config.LoadedConfig;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.slf4j.Logger;
 
 /** Where log lines go: the file of {@code log.file}, which is rotated, or standard output. */
 public final class LogLines extends OutputStreamAppender<ILoggingEvent> {
@@ -53,9 +55,18 @@ public final class LogLines extends OutputStreamAppender<ILoggingEvent> {
         super.start();
     }
 
-    /** Debug lines may quote requests, so support archives do not get them. */
     @Override
     protected void append(ILoggingEvent event) {
+        if (!RoutineRaftLines.matches(event)) {
+            write(event);
+        } else if (getContext() instanceof LoggerContext loggers
+                && loggers.getLogger(Logger.ROOT_LOGGER_NAME).isInfoEnabled()) {
+            write(RoutineRaftLines.asInfo(event, loggers.getLogger(event.getLoggerName())));
+        }
+    }
+
+    /** Debug lines may quote requests, so support archives do not get them. */
+    private void write(ILoggingEvent event) {
         if (event.getLevel().isGreaterOrEqual(Level.INFO)) {
             RecentLog.OF_PROCESS.add(ShareableLine.of(event));
         }

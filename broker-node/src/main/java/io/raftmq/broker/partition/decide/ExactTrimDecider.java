@@ -4,6 +4,8 @@ import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.QueueEntry;
+import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** An operator's trim. Unlike retention, it can end within a batch, and it also deletes the groups' outstanding messages. */
 final class ExactTrimDecider {
@@ -51,7 +54,44 @@ final class ExactTrimDecider {
             trims.openLedgers(subscribers, time);
             pipeline.appendTogether(records(offset), time);
         }
+        resetOrderlyConsumers(offset, time);
         return pipeline.afterAll(true);
+    }
+
+    /** An orderly classic consumer retries inside the client, and would stay on a deleted message. A reset makes it drop its cache. */
+    private void resetOrderlyConsumers(long offset, long time) {
+        PartitionState view = pipeline.view();
+        List<String> names = new ArrayList<>();
+        view.groups.all().stream()
+                .filter(group -> isLockedBelow(group.committed(), offset))
+                .forEach(group -> names.add(group.name()));
+        view.groups
+                .dormant()
+                .matching(group -> isLockedBelow(group.committed(), offset))
+                .forEach(group -> names.add(group.name()));
+        long start = view.head.logStart();
+        for (String name : names) {
+            ConsumerGroup group = view.groups.find(name, start);
+            if (group != null
+                    && group.cursor() == ConsumerGroup.NOT_STARTED
+                    && isLockedBelow(group.committed(), offset)) {
+                pipeline.append(
+                        new PartitionRecord.CommitOffset(
+                                group.number(), group.committedOrNothing().resetTo(start)),
+                        time);
+            }
+        }
+    }
+
+    private static boolean isLockedBelow(@Nullable CommittedOffset committed, long offset) {
+        if (committed == null || committed.epoch() != ClassicQueue.EPOCH) {
+            return false;
+        }
+        ClassicQueue classic = ClassicQueue.of(committed);
+        long position =
+                classic.offset() >= 0 ? classic.offset() : classic.marks().firstPulled();
+        boolean locked = !classic.holder().isEmpty() || !classic.marks().locks().isEmpty();
+        return locked && position >= 0 && position < offset;
     }
 
     private List<PartitionRecord> records(long offset) {

@@ -143,8 +143,7 @@ final class EarlyTrims {
         if (image.index() != scannedIndex) {
             scannedIndex = image.index();
             anyProtected = image.topics().values().stream()
-                    .anyMatch(any -> !any.config().mayDeleteUnconsumed(true)
-                            || any.config().localRetention().isOn());
+                    .anyMatch(any -> any.config().isProtected());
         }
         return topic.config().mayDeleteUnconsumed(byDefault && !(anyProtected && topic.holdsFailedMessages()));
     }

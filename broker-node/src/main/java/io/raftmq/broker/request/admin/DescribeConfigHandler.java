@@ -53,7 +53,7 @@ final class DescribeConfigHandler implements ApiHandler<DescribeConfigRequest> {
                     SettingsInForce now = settings.current();
                     DescribeConfigResponse.Builder answer = DescribeConfigResponse.newBuilder();
                     if (!request.getTrial()) {
-                        return answer.addAllEntries(settings.defaults(image).entries())
+                        return answer.addAllEntries(settings.describe(image))
                                 .addAllProblems(settings.warnings())
                                 .build();
                     }

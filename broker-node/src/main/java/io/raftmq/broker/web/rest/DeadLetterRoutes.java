@@ -43,33 +43,33 @@ final class DeadLetterRoutes {
 
     private DeadLetterRoutes() {}
 
-    static void addTo(Operations api) {
+    static void addTo(Operations api, Scans scans) {
         api.read("listDeadLetters", LETTERS, "Lists dead letters by partition, oldest first")
                 .with(FILTER)
                 .with(Page.PARAMETERS)
-                .returns(LISTING, DeadLetterRoutes::list);
+                .returns(LISTING, in -> list(in, scans));
         api.read("getDeadLetter", LETTERS + "/{id}", "Shows a dead letter and its message")
                 .with(List.of(TOPIC))
-                .returns(DETAILS, DeadLetterRoutes::show);
+                .returns(DETAILS, in -> show(in, scans));
         api.change("resendDeadLetters", "POST", LETTERS + "/resend", "Redelivers dead letters to their group")
                 .with(FILTER)
                 .with(ALL)
-                .returns(ResultJson.RESENT, in -> in.admin().resendDeadLetters(in.group(), selection(in)));
+                .returns(ResultJson.RESENT, in -> in.admin().resendDeadLetters(in.group(), selection(in, scans)));
         api.change("deleteDeadLetters", "DELETE", LETTERS, "Deletes dead letters")
                 .with(FILTER)
                 .with(ALL)
-                .withDryRun(in -> Losses.ofDeletingLetters(in.admin(), in.group(), List.of(toDelete(in))))
-                .returns(ResultJson.DELETED_COUNT, in -> in.admin().deleteDeadLetters(in.group(), toDelete(in)));
+                .withDryRun(in -> Losses.ofDeletingLetters(in.admin(), in.group(), List.of(toDelete(in, scans))))
+                .returns(ResultJson.DELETED_COUNT, in -> in.admin().deleteDeadLetters(in.group(), toDelete(in, scans)));
     }
 
-    private static Listing list(Input in) {
+    private static Listing list(Input in, Scans scans) {
         DeadLetterPage.Position after = Page.after(
                         in,
                         parts -> new DeadLetterPage.Position(
                                 new TopicPartition(parts.get(0), Integer.parseInt(parts.get(1))),
                                 Long.parseLong(parts.get(2))))
                 .orElse(null);
-        DeadLetterPage page = in.admin().deadLetters(in.group(), filter(in), after, Page.limit(in));
+        DeadLetterPage page = in.admin().deadLetters(in.group(), filter(in, scans), after, Page.limit(in));
         DeadLetterPage.Position next = page.next();
         Page<DeadLetter> items = new Page<>(
                 page.letters(),
@@ -80,29 +80,29 @@ final class DeadLetterRoutes {
         return new Listing(items, page.pending(), page.unreadable());
     }
 
-    private static DeadLetter show(Input in) {
-        return MessageOps.deadLetter(in.admin(), in.group(), in.text("topic"), in.id())
-                .orElseThrow(
-                        () -> HttpError.notFound("group " + in.group() + " has no dead letter for message " + in.id()));
+    private static DeadLetter show(Input in, Scans scans) {
+        MessageId id = scans.letterId(in, in.request().path("id"));
+        return MessageOps.deadLetter(in.admin(), in.group(), in.text("topic"), id)
+                .orElseThrow(() -> HttpError.notFound("group " + in.group() + " has no dead letter for message " + id));
     }
 
-    private static DeadLetterFilter toDelete(Input in) {
+    private static DeadLetterFilter toDelete(Input in, Scans scans) {
         in.all("until").forEach(Times::requireNoMonths);
-        return selection(in);
+        return selection(in, scans);
     }
 
-    private static DeadLetterFilter selection(Input in) {
-        DeadLetterFilter filter = filter(in);
+    private static DeadLetterFilter selection(Input in, Scans scans) {
+        DeadLetterFilter filter = filter(in, scans);
         if (!MessageOps.isExplicit(filter, in.flag("all"))) {
             throw Input.invalid("all", "must be true, unless a parameter such as 'id' or 'key' selects dead letters");
         }
         return filter;
     }
 
-    private static DeadLetterFilter filter(Input in) {
+    private static DeadLetterFilter filter(Input in, Scans scans) {
         return new DeadLetterFilter(
                 in.text("topic"),
-                in.optional("id", MessageId::parse).orElse(null),
+                in.optional("id", id -> scans.letterId(in, id)).orElse(null),
                 in.text("key"),
                 in.text("tag"),
                 in.time("from"),

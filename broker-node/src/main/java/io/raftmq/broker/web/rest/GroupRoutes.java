@@ -3,7 +3,6 @@ package io.raftmq.broker.web.rest;
 import io.raftmq.client.ClaimKey;
 import io.raftmq.client.CurrentMessage;
 import io.raftmq.client.GroupCopy;
-import io.raftmq.client.MessageId;
 import io.raftmq.client.ops.GroupOps;
 import io.raftmq.client.ops.GroupReport;
 import io.raftmq.client.ops.Losses;
@@ -33,7 +32,7 @@ final class GroupRoutes {
 
     private GroupRoutes() {}
 
-    static void addTo(Operations api) {
+    static void addTo(Operations api, Scans scans) {
         api.observeGroup("describeGroup", GROUP, "Shows a group's mode, subscriptions, members, offsets and lag")
                 .with("topic", "Only this topic")
                 .returns(GroupJson.GROUP, in -> GroupReport.read(in.admin(), in.group(), in.text("topic")));
@@ -55,19 +54,20 @@ final class GroupRoutes {
                 .withDryRun(in -> Losses.ofAlteringGroup(
                         in.admin(), in.group(), in.values().groupSettings()))
                 .returns(
-                        GroupJson.SETTINGS,
-                        in -> in.admin().alterGroup(in.group(), in.values().groupSettings()));
+                        ResultJson.warned(GroupJson.SETTINGS),
+                        in -> GroupOps.alter(in.admin(), in.group(), in.values().groupSettings()));
         api.change("pauseGroup", "POST", GROUP + "/pause", "Stops deliveries to a group; its consumers wait")
-                .returns(GroupJson.SETTINGS, in -> in.admin().pauseGroup(in.group()));
+                .returns(ResultJson.warned(GroupJson.SETTINGS), in -> GroupOps.setPaused(in.admin(), in.group(), true));
         api.change("resumeGroup", "POST", GROUP + "/resume", "Ends a group's pause")
-                .returns(GroupJson.SETTINGS, in -> in.admin().resumeGroup(in.group()));
+                .returns(
+                        ResultJson.warned(GroupJson.SETTINGS), in -> GroupOps.setPaused(in.admin(), in.group(), false));
         api.change("deleteGroup", "DELETE", GROUP, "Deletes a group with its offsets and dead letters")
                 .withDryRun(in -> Losses.ofDeletingGroup(in.admin(), in.group()))
                 .returns(ResultJson.DELETED, in -> {
                     GroupOps.delete(in.admin(), in.group());
                     return in.group();
                 });
-        addPositions(api);
+        addPositions(api, scans);
         api.read("getClaim", GROUP + "/claim", "Shows the idempotency claim on a key")
                 .with(CLAIM)
                 .returns(GroupJson.CLAIM, in -> in.request().client().claims().look(claim(in)));
@@ -82,7 +82,7 @@ final class GroupRoutes {
                         in -> GroupOps.releaseClaim(in.request().client().claims(), claim(in)));
     }
 
-    private static void addPositions(Operations api) {
+    private static void addPositions(Operations api, Scans scans) {
         api.change("resetOffset", "POST", GROUP + "/reset-offset", "Resets a group's offsets in a topic")
                 .with(RESET)
                 .with("!to", "`earliest`, `latest`, a time, or with `partition` an offset")
@@ -90,7 +90,9 @@ final class GroupRoutes {
                 .returns(MOVES, GroupRoutes::reset);
         api.change("skipBacklog", "POST", GROUP + "/skip", "Skips a group's entire backlog in a topic")
                 .with(RESET)
-                .returns(MOVES, in -> GroupOps.skip(in.admin(), in.group(), in.required("topic"), in.flag("dryRun")));
+                .returns(
+                        ResultJson.warned(new Shape<List<GroupOps.Reset>>().including(MOVES, moves -> moves)),
+                        in -> GroupOps.skip(in.admin(), in.group(), in.required("topic"), in.flag("dryRun")));
         api.observeGroup(
                         "currentMessages",
                         GROUP + "/current",
@@ -105,7 +107,7 @@ final class GroupRoutes {
                 .with("!id", "The message's id")
                 .returns(
                         GroupJson.SKIPPED,
-                        in -> in.admin().skipMessage(in.group(), in.required("id", MessageId::parse)));
+                        in -> in.admin().skipMessage(in.group(), in.required("id", id -> scans.messageId(in, id))));
         api.change("cloneGroup", "POST", GROUP + "/clone", "Creates a group at this group's current position")
                 .with("!name", "The new group")
                 .status(201)

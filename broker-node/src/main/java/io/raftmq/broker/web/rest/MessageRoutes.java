@@ -1,8 +1,6 @@
 package io.raftmq.broker.web.rest;
 
-import io.raftmq.broker.web.http.HttpError;
 import io.raftmq.broker.web.http.WebResponse;
-import io.raftmq.client.FailureCode;
 import io.raftmq.client.Filter;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageQuery;
@@ -17,14 +15,11 @@ import io.raftmq.client.ops.json.PrettyJson;
 import io.raftmq.client.ops.json.ResultJson;
 import io.raftmq.client.ops.json.Shape;
 import io.raftmq.client.ops.json.TraceJson;
-import io.raftmq.client.ops.search.IdResolver;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +28,6 @@ final class MessageRoutes {
 
     private static final String MESSAGE = "/messages/{id}";
     private static final int MAX_PAGE_BYTES = 8 << 20;
-    private static final int MAX_SCANS = 3;
 
     private static final Shape<Found> FOUND = new Shape<Found>()
             .including(Page.shape(MessageJson.MESSAGE), Found::page)
@@ -41,8 +35,7 @@ final class MessageRoutes {
 
     private record Found(Page<MessageView> page, List<String> skipped) {}
 
-    /** A scan may read a whole topic, and holds one of the server's few workers meanwhile. */
-    private final Semaphore scans = new Semaphore(MAX_SCANS);
+    private final Scans scans;
 
     private record Cursor(MessageId id, Instant storeTime) {
 
@@ -52,11 +45,13 @@ final class MessageRoutes {
         }
     }
 
-    private MessageRoutes() {}
+    private MessageRoutes(Scans scans) {
+        this.scans = scans;
+    }
 
-    static void addTo(Operations api) {
-        MessageRoutes routes = new MessageRoutes();
-        SearchRoutes.addTo(api, routes);
+    static void addTo(Operations api, Scans scans) {
+        MessageRoutes routes = new MessageRoutes(scans);
+        SearchRoutes.addTo(api, scans);
         api.read("queryMessages", "/topics/{topic}/messages", "Finds messages, ordered by partition and offset")
                 .with("key", "Only messages with this key")
                 .with("uniqueId", "Only messages with this unique id")
@@ -65,14 +60,14 @@ final class MessageRoutes {
                 .with("to:time", "Stored before this time")
                 .with("partition:int", "Only this partition")
                 .with(Page.PARAMETERS)
-                .returns(FOUND, in -> routes.scan(() -> query(in)));
+                .returns(FOUND, in -> scans.scan(() -> query(in)));
         api.read(
                         "auditTopic",
                         "/topics/{topic}/audit",
                         "Reads a whole topic to check it for lost or duplicated messages")
                 .returns(
                         LedgerJson.LOSS_AUDIT,
-                        in -> routes.scan(
+                        in -> scans.scan(
                                 () -> LossAudit.of(in.admin().audit(in.topic()).catchUp(), false)));
         api.read(
                         "getMessageAt",
@@ -97,20 +92,6 @@ final class MessageRoutes {
                         "Redelivers a message to one group; `offered` is false if it was pending anyway")
                 .with("!group", "The consumer group")
                 .returns(ResultJson.OFFERED, in -> in.admin().redeliver(in.required("group"), routes.id(in)));
-    }
-
-    <T> T scan(Supplier<T> work) {
-        if (!scans.tryAcquire()) {
-            throw new HttpError(
-                    503,
-                    FailureCode.BUSY.name(),
-                    MAX_SCANS + " searches or audits are running on this node; retry later");
-        }
-        try {
-            return work.get();
-        } finally {
-            scans.release();
-        }
     }
 
     /** Damage must not look like "no such message". */
@@ -172,8 +153,7 @@ final class MessageRoutes {
     }
 
     private MessageId id(Input in) {
-        String id = in.request().path("id");
-        return IdResolver.needsSearch(id) ? scan(() -> IdResolver.resolve(in.admin(), id)) : in.id();
+        return scans.messageId(in, in.request().path("id"));
     }
 
     private MessageView message(Input in) {

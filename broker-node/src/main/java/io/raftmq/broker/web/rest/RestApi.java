@@ -23,12 +23,13 @@ public final class RestApi {
         DiagnosisRoutes.addTo(api, stats);
         SiteRoutes.addTo(api, stats);
         TopicRoutes.addTo(api);
-        GroupRoutes.addTo(api);
+        Scans scans = new Scans();
+        GroupRoutes.addTo(api, scans);
         SendRoutes.addTo(api);
         ReceiveRoutes.addTo(api);
-        MessageRoutes.addTo(api);
+        MessageRoutes.addTo(api, scans);
         PendingRoutes.addTo(api);
-        DeadLetterRoutes.addTo(api);
+        DeadLetterRoutes.addTo(api, scans);
         UserRoutes.addTo(api);
         QuotaRoutes.addTo(api);
         for (Operation operation : api.all()) {

@@ -26,7 +26,7 @@ final class SearchRoutes {
 
     private SearchRoutes() {}
 
-    static void addTo(Operations api, MessageRoutes scans) {
+    static void addTo(Operations api, Scans scans) {
         api.read(
                         "searchMessages",
                         "/messages",

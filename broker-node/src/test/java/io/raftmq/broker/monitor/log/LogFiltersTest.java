@@ -60,6 +60,19 @@ class LogFiltersTest {
         assertThat(asLateVote("Node {} PreVote to {} error: {}.")).isEqualTo(FilterReply.NEUTRAL);
     }
 
+    @Test
+    void routineRaftErrorsAreLoggedAsInfo() {
+        var raft = context.getLogger("com.alipay.sofa.jraft.core.NodeImpl");
+        Object[] group = {"g1-0"};
+        LoggingEvent stopping = new LoggingEvent(
+                "", raft, Level.ERROR, "{} failed.", new IllegalStateException("Node is shutting down"), group);
+        assertThat(RoutineRaftLines.matches(stopping)).isTrue();
+        assertThat(RoutineRaftLines.asInfo(stopping, raft)).hasToString("[INFO] g1-0 failed. Node is shutting down");
+        assertThat(RoutineRaftLines.matches(
+                        new LoggingEvent("", raft, Level.ERROR, "{} failed.", new IOException("disk"), group)))
+                .isFalse();
+    }
+
     private FilterReply asLateVote(String text) {
         return new LateVoteLines().decide(new LoggingEvent("", context.getLogger("any"), Level.WARN, text, null, null));
     }

@@ -2,10 +2,12 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import io.raftmq.broker.gateway.remoting.cluster.Registration;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.RefusalReporter;
 import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.client.wire.proto.GatewayConsumer;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,9 +28,13 @@ final class DuplicateIds {
         context.every(RECHECK, context.node().loops().next(), this::recheck);
     }
 
-    /** After each heartbeat. */
-    void check(String id, GatewayConsumer consumer) {
-        List<Registration> processes = context.relay().processes(consumer.getGroup(), id);
+    /** After each heartbeat. A client may replace a connection without closing it, so only a heartbeat on the older one shows a second process. */
+    void check(String id, GatewayConsumer consumer, ClientConnection sender) {
+        List<Registration> processes = context.relay().processes(consumer.getGroup(), id).stream()
+                .sorted(Comparator.comparingLong(each -> each.client().getSinceMs()))
+                .dropWhile(each -> each.client().getConnection() != sender.number()
+                        || !each.client().getAddress().equals(sender.address()))
+                .toList();
         if (processes.size() > 1) {
             reporter.report(
                     Refusal.Kind.DUPLICATE_CLIENT,

@@ -101,7 +101,7 @@ final class MembershipHandlers {
                 connection);
         connection.nameClient(client.getId());
         versions.heard(connection, body, accepted.keySet());
-        accepted.values().forEach(consumer -> duplicates.check(client.getId(), consumer));
+        accepted.values().forEach(consumer -> duplicates.check(client.getId(), consumer, connection));
         Command result = response;
         return pop.heard(exchange, accepted.values()).thenCombine(spread(exchange), (subscribed, known) -> result);
     }

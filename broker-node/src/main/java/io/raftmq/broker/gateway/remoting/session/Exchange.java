@@ -202,7 +202,10 @@ public final class Exchange {
             throw new RefusedException(
                     ResponseCode.NO_PERMISSION,
                     "user " + user.name() + " may not " + action + " " + RefusedException.quote(name)
-                            + "; an administrator can allow it with raftmq user alter " + user.name() + " " + grant);
+                            + "; an administrator can allow it with raftmq user alter " + user.name() + " " + grant
+                            + (grant.equals("--administrator")
+                                    ? ""
+                                    : " " + RefusedException.quote(name.replace('\'', '?'))));
         }
     }
 

@@ -67,15 +67,15 @@ public final class GroupActions {
 
     static final Action PAUSE = new Action(
                     "group-pause", "action.pause", "action.pauseHelp", "group pause", (request, form) -> {
-                        request.admin().pauseGroup(form.text("group"));
-                        return new Outcome(label("done.paused"), Links.group(form.text("group")));
+                        var result = GroupOps.setPaused(request.admin(), form.text("group"), true);
+                        return Outcome.of(result, label("done.paused"), Links.group(form.text("group")));
                     })
             .with(GROUP);
 
     static final Action RESUME = new Action(
                     "group-resume", "action.resume", "action.resumeHelp", "group resume", (request, form) -> {
-                        request.admin().resumeGroup(form.text("group"));
-                        return new Outcome(label("done.resumed"), Links.group(form.text("group")));
+                        var result = GroupOps.setPaused(request.admin(), form.text("group"), false);
+                        return Outcome.of(result, label("done.resumed"), Links.group(form.text("group")));
                     })
             .with(GROUP);
 

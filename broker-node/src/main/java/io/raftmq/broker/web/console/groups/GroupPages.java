@@ -35,6 +35,7 @@ import io.raftmq.client.GroupSettings;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.ops.Syntax;
+import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.GroupMode;
 import java.time.Duration;
@@ -224,6 +225,7 @@ public final class GroupPages {
                     text(each.topic()).to(isTopic ? Links.topic(each.topic()) : ""),
                     code(description
                             .map(found -> found.subscriptions().get(each.topic()))
+                            .map(FilterSyntax::shown)
                             .orElse("")),
                     count(each.backlog().lag()),
                     seconds(each.backlog().lagSeconds()),

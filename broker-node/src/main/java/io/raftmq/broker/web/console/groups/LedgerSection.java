@@ -90,9 +90,14 @@ final class LedgerSection {
         List<Part> parts = Stream.of(Part.values())
                 .filter(part -> all.of(part) != 0 || part == Part.WAITING)
                 .toList();
+        // The ledger of a group that commits offsets does not tell fetched messages from waiting ones.
+        boolean byOffset = ledger.notes().contains(GroupLedger.Note.COMMITTED_OFFSETS) && all.of(Part.IN_FLIGHT) == 0;
         Stream<String> columns = Stream.concat(
                 Stream.of("col.topic", "ledger.total"),
-                parts.stream().map(part -> constant(part).text()));
+                parts.stream()
+                        .map(part -> byOffset && part == Part.WAITING
+                                ? "ledger.unfinished"
+                                : constant(part).text()));
         Table table = new Table("ledger", "ledger.title", "ledger.failed", columns.toArray(String[]::new));
         for (String topic : ledger.topics()) {
             Counts counts = ledger.counts(topic);

@@ -35,6 +35,7 @@ import io.raftmq.meta.model.RetentionTimes;
 import io.raftmq.meta.model.TopicConfig;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The list of topics, and one topic. */
 public final class TopicPages {
@@ -169,7 +170,11 @@ public final class TopicPages {
                                 config.retentionBytes() < 0
                                         ? label("unit.unlimited")
                                         : bytes((double) config.retentionBytes()))
-                        .and("sites.replicas", count(config.standbyReplicas()))
+                        .and(
+                                "sites.replicas",
+                                cluster.image().sites().hasStandby()
+                                        ? count(config.standbyReplicas())
+                                        : label("topic.noStandby"))
                         .and("topic.flush", text(flush))
                         .and("topic.maxMessage", bytes(config.maxMessageBytes()))
                         .and("topic.dedupe", seconds(config.dedupeWindowMs() / 1_000.0))
@@ -177,8 +182,24 @@ public final class TopicPages {
                                 "topic.diskFull",
                                 tiered
                                         ? label("tier.neverEarly")
-                                        : config.mayDeleteConsumed() ? text(diskFull) : label("topic.neverEarly"))
+                                        : config.mayDeleteConsumed()
+                                                ? policyInForce(cluster, topic)
+                                                : label("topic.neverEarly"))
                         .and("topic.oldest", time(topic.oldestStoreTimeMs())));
+    }
+
+    /** The default is a setting of each node, so there may be two. */
+    private static Cell policyInForce(ClusterStats cluster, TopicStats topic) {
+        boolean inheritsProtection = topic.topic().holdsFailedMessages()
+                && cluster.image().topics().values().stream()
+                        .anyMatch(any -> any.config().isProtected());
+        return text(cluster.nodes().stream()
+                .filter(node -> !node.isMissing())
+                .map(node -> node.report().getDisk().getDeletesUnconsumed() && !inheritsProtection)
+                .map(byDefault -> topic.topic().config().mayDeleteUnconsumed(byDefault) ? "DELETE" : "REFUSE")
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(" / ")));
     }
 
     private static Cell status(TopicStats topic) {

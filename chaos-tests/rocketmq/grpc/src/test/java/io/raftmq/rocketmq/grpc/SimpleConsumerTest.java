@@ -88,7 +88,7 @@ class SimpleConsumerTest {
                         .orElseThrow()
                         .conflicts()
                         .toString()
-                        .contains("known yet"));
+                        .contains("not known yet"));
 
         Producer producer = fixture.producer();
         producer.send(fixture.message("new").addProperty("n", "5f").build());

@@ -1,15 +1,15 @@
-package io.raftmq.broker.config;
+package io.raftmq.client.wire.text;
 
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** Finds what a mistyped name may have meant. */
-final class NearestName {
+public final class NearestName {
     private NearestName() {}
 
     /** The known name with the smallest edit distance, if less than half of it would have to change. */
-    static Optional<String> of(String typed, List<String> known) {
+    public static Optional<String> of(String typed, List<String> known) {
         return known.stream()
                 .min(Comparator.comparingInt(name -> distance(typed, name)))
                 .filter(name -> distance(typed, name) * 2 <= Math.max(name.length(), typed.length()));
