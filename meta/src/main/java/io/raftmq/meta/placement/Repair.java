@@ -107,6 +107,13 @@ public final class Repair {
         return moves;
     }
 
+    /** Whether no partition is moving or being rebuilt, and no replica is lost or draining. Then {@link #moves} finds nothing. */
+    public static boolean isSettled(MetadataImage image) {
+        Set<Replica> staying = staying(image);
+        return image.partitions().values().stream()
+                .allMatch(each -> !each.moving() && !each.isRebuilding() && staying.containsAll(each.replicas()));
+    }
+
     /** The replicas that are neither lost nor draining. */
     private static Set<Replica> staying(MetadataImage image) {
         return image.nodes().values().stream()

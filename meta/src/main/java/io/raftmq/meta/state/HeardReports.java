@@ -37,6 +37,10 @@ final class HeardReports {
         this.patienceMs = patienceMs;
     }
 
+    boolean hasDamage() {
+        return byNode.values().stream().anyMatch(damaged -> !damaged.isEmpty());
+    }
+
     /** What a node's heartbeat said, which replaces what its last one did. */
     void heard(int node, Set<GroupId> damaged, int diskUsedPercent, long now) {
         Map<GroupId, Long> before = byNode.getOrDefault(node, Map.of());

@@ -2,6 +2,7 @@ package io.raftmq.meta.state;
 
 import io.raftmq.meta.limit.LimitUsage;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.placement.Repair;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,6 +18,8 @@ public final class LeaderMemory {
     private final GroupMembers members;
     private final Handovers handovers = new Handovers();
     private final HeardReports reports;
+    private MetadataImage scanned = MetadataImage.EMPTY;
+    private boolean settled = true;
 
     /**
      * The memory of a leader that just began.
@@ -45,6 +48,16 @@ public final class LeaderMemory {
 
     HeardReports reports() {
         return reports;
+    }
+
+    /** Caches {@link Repair#isSettled}, so that the ticks of a healthy cluster visit no partition. */
+    @SuppressWarnings("ReferenceEquality") // images share the maps that have not changed
+    boolean isSettled(MetadataImage image) {
+        if (image.partitions() != scanned.partitions() || image.nodes() != scanned.nodes()) {
+            settled = Repair.isSettled(image);
+        }
+        scanned = image;
+        return settled;
     }
 
     void notice(String line) {

@@ -124,8 +124,9 @@ final class PartitionRules {
     }
 
     /** The moves that the state of the nodes asks for. */
-    static List<MetaRecord> repairs(MetadataImage image, NodeReports reports, int lostAtATime, int draining) {
-        List<Repair.Move> moves = Repair.moves(image, reports, lostAtATime, draining);
+    static List<MetaRecord> repairs(
+            MetadataImage image, NodeReports reports, boolean settled, int lostAtATime, int draining) {
+        List<Repair.Move> moves = settled ? List.of() : Repair.moves(image, reports, lostAtATime, draining);
         return (moves.isEmpty() ? Vacancies.moves(image, reports, lostAtATime) : moves)
                 .stream()
                         .map(move -> targeted(move.group(), move.targets(), move.rebuilding())

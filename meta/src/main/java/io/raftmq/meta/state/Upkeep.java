@@ -47,9 +47,12 @@ public final class Upkeep {
         memory.members().expire(now);
         List<MetaRecord> records = new ArrayList<>(NodeRules.deaths(image, memory, now));
         NodeReports reports = memory.reports().at(now);
-        records.addAll(PartitionRules.repairs(image, reports, REPAIRS_AT_A_TIME, DRAINS_AT_A_TIME));
+        boolean settled = memory.isSettled(image);
+        records.addAll(PartitionRules.repairs(image, reports, settled, REPAIRS_AT_A_TIME, DRAINS_AT_A_TIME));
         records.addAll(AssignmentRules.due(image, memory, now));
-        records.addAll(PartitionRules.rebuilds(image, reports, REBUILDS_AT_A_TIME));
+        if (!settled || memory.reports().hasDamage()) {
+            records.addAll(PartitionRules.rebuilds(image, reports, REBUILDS_AT_A_TIME));
+        }
         if (records.isEmpty()) { // what was just decided could make a replica indispensable
             Eviction.moves(image, reports, DRAINS_AT_A_TIME)
                     .forEach(
