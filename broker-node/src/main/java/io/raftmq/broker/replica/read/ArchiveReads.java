@@ -215,6 +215,9 @@ public final class ArchiveReads {
 
     /** The result of {@link #sift} at once, or null if that needs a reader. */
     public @Nullable Sifted siftInMemory(List<QueueEntry> batches, Filter filter) {
+        if (isActive() && batches.stream().anyMatch(batch -> chunkOf(indexOf(batch)) != null)) {
+            return null;
+        }
         List<BitSet> passing = new BatchSieve(group, ArchivedBatches.NONE, filter, reader.filters())
                 .passingInMemory(batches, machine.messages()::located);
         return passing == null ? null : new Sifted(passing, null);
