@@ -96,6 +96,7 @@ final class TopicTraffic {
     private void send(Driver.TopicsSender sender, String topic, int queue, long due) throws Exception {
         byte[] payload = Bench.payload(size, due, nextNumber.getAndIncrement());
         ByteBuffer.wrap(payload).putLong(TURN_OFFSET, turn);
+        long firstAttempt = now();
         while (true) {
             try {
                 sender.call().send(topic, queue, payload);
@@ -105,7 +106,7 @@ final class TopicTraffic {
                     failures.incrementAndGet();
                 }
                 firstFailure.compareAndSet(null, e);
-                if (now() - due >= TimeUnit.SECONDS.toNanos(retrySeconds)) {
+                if (now() - firstAttempt >= TimeUnit.SECONDS.toNanos(retrySeconds)) {
                     throw e;
                 }
                 Thread.sleep(RETRY_BACKOFF_MS);
