@@ -464,10 +464,14 @@ class ClassicDeliveryTest {
     void pullConsumersWithOverlappingTopicsLeaveNoQueueUnread() throws Exception {
         String heartbeat =
                 "{'clientID':'%s','consumerDataSet':[{'groupName':'%s','consumeType':'CONSUME_ACTIVELY','subscriptionDataSet':[{'topic':'orders','subVersion':%d}%s]}]}";
-        for (boolean lite : List.of(true, false)) {
-            String group = "overlap-" + lite;
+        for (String kind : List.of("subscribed", "assigned", "plain")) {
+            boolean lite = !kind.equals("plain");
+            boolean rebalances = kind.equals("subscribed");
+            String group = "overlap-" + kind;
             ClassicMember old = connect(1, "old", group, TOPIC);
             ClassicMember wider = connect(1, "new", group, TOPIC);
+            wider.runningInfo = "{'properties':{'defaultLitePullConsumerImpl':'Impl@1'%s}}"
+                    .formatted(rebalances ? ",'messageQueueListener':'Listener@1'" : "");
             old.ask(34, Map.of(), heartbeat.formatted("old", group, lite ? 1 : 0, ""));
             wider.ask(34, Map.of(), heartbeat.formatted("new", group, lite ? 1 : 0, ",{'topic':'other'}"));
 
@@ -475,8 +479,8 @@ class ClassicDeliveryTest {
                     .contains("[\"new\"]");
             assertThat(pull(old, 0, "sysFlag", "4").code()).isZero();
             Nodes.await(
-                    "only a lite pull consumer stands by",
-                    () -> wider.pull(0).code() == (lite ? ResponseCode.PULL_RETRY_IMMEDIATELY : 0));
+                    "only a consumer that rebalances stands by",
+                    () -> wider.pull(0).code() == (rebalances ? ResponseCode.PULL_RETRY_IMMEDIATELY : 0));
         }
     }
 

@@ -473,6 +473,19 @@ class GrpcProtocolTest {
     }
 
     @Test
+    void whatACrashedPushConsumerHadPrefetchedLosesNoAttempt() throws Exception {
+        sendThree();
+        try (GrpcProbe crashing = new GrpcProbe(node, null)) {
+            crashing.headers.putAll(Map.of("x-mq-client-id", "crashing", "x-mq-language", "CPP"));
+            assertThat(crashing.receive(requests.receive().setAutoRenew(true).setBatchSize(3)))
+                    .hasSize(3);
+        }
+        assertThat(probe.receive(requests.receive()))
+                .map(each -> each.getSystemProperties().getDeliveryAttempt())
+                .containsOnly(1);
+    }
+
+    @Test
     void renewalEndsAtTheConsumeTimeout() throws Exception {
         client.admin()
                 .alterGroup(requests.group(), GroupSettings.unchanged().withConsumeTimeout(Duration.ofSeconds(1)));

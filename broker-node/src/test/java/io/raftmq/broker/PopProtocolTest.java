@@ -10,8 +10,10 @@ import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.Quota;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RetryPolicy;
 import io.raftmq.meta.record.FeatureLevel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -167,9 +169,37 @@ class PopProtocolTest {
 
     @Test
     void aMessageBeyondTheLimitIsWithheld() throws Exception {
+        client.admin().alterGroup(name, GroupSettings.unchanged().withRetry(RetryPolicy.fixed(Duration.ofSeconds(1))));
         ClassicMember member = push(0, "*");
-        assertThat(next(member, "invisibleTime", "1000").reconsumeTimes()).isZero();
+        // Only the third expiry counts: the message is then a suspect, and the consumer has a free thread.
+        for (int delivery = 0; delivery < 3; delivery++) {
+            assertThat(next(member, "invisibleTime", "1000").reconsumeTimes()).isZero();
+        }
         awaitDeadLetterWithoutDelivery(member);
+    }
+
+    @Test
+    void aConsumerGetsNothingWhileAnExpiredMessageOccupiesItsOnlyThread() throws Exception {
+        String info =
+                "{'mqPopTable':{{}:{'waitAckCount':%d}},'properties':{'clientRebalance':'false','maxReconsumeTimes':'0','PROP_THREADPOOL_CORE_SIZE':'1'}}";
+        send("paid");
+        ClassicMember member = connect(name);
+        member.runningInfo = info.formatted(0);
+        heartbeat(member, "*");
+        assertThat(Popped.await(() -> pop(member, "invisibleTime", "1000"))).hasSize(1);
+
+        member.runningInfo = info.formatted(1);
+        for (int i = 0; i < 6; i++) {
+            assertThat(Popped.in(pop(member, "pollTime", "500"))).isEmpty();
+        }
+        member.runningInfo = info.formatted(0);
+        List<Long> offsets = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            Popped message = next(member);
+            offsets.add(message.offset());
+            member.ask(ACK, message.fields(), "");
+        }
+        assertThat(offsets).containsExactlyInAnyOrder(0L, 1L);
     }
 
     @Test

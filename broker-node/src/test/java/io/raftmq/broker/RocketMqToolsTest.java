@@ -105,6 +105,11 @@ class RocketMqToolsTest {
         assertThat(client.ask(requests.of(11, "queueOffset", "1")).code()).isEqualTo(ResponseCode.PULL_NOT_FOUND);
         assertThat(new String(tool.ask(requests.of(208)).body(), UTF_8))
                 .contains("\"consumerOffset\":0,\"pullOffset\":1");
+        assertThat(new String(tool.ask(requests.of(317)).body(), UTF_8))
+                .containsPattern("\"waiting\":\\[[^]]*\"consumerOffset\":0,\"pullOffset\":1")
+                .containsPattern("\"totalDiff\":[1-9]");
+        assertThat(json(requests.of(317, "isOrder", "true")).path("totalDiff").asLong(-1))
+                .isZero();
 
         assertThat(client.ask(requests.of(15, "commitOffset", "1")).code()).isZero();
         JsonNode span = json(requests.of(303)).at("/consumeTimeSpanSet/0");

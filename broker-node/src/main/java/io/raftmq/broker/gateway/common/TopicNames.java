@@ -10,6 +10,10 @@ public final class TopicNames {
 
     public static final String TRACE = "RMQ_SYS_TRACE_TOPIC";
 
+    // As in RocketMQ, each broker name is also a system topic, to which mqadmin sends its test messages.
+    public static final String BROKER = "raftmq";
+    public static final String SECOND_BROKER = "raftmq-2";
+
     private TopicNames() {}
 
     /** Whether a route request asks for {@link #AUTO_CREATE}. Client 4.3.0 uses another name, which a real topic may have. */
@@ -32,6 +36,9 @@ public final class TopicNames {
 
     /** Whether the topic has a route of one queue, and looks empty, until its first message creates it. */
     public static boolean isImplicit(String clientName) {
-        return SystemTopic.RETRY.matches(clientName) || clientName.equals(TRACE);
+        return SystemTopic.RETRY.matches(clientName)
+                || clientName.equals(TRACE)
+                || clientName.equals(BROKER)
+                || clientName.equals(SECOND_BROKER);
     }
 }

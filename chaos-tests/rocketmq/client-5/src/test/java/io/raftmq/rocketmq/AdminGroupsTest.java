@@ -139,7 +139,7 @@ class AdminGroupsTest {
         // The 4.9 tools find a group by the route of its retry topic, which RocketMQ creates only for a consumer.
         f.admin.createAndUpdateTopicConfig(
                 f.master(), new org.apache.rocketmq.common.TopicConfig("%RETRY%" + copy, 1, 1, 6));
-        await("the copy's offsets", () -> f.committed(copy) >= 0);
+        await("the copy's offsets", () -> f.committed(copy) >= 2);
         assertThat(f.committed(copy)).isEqualTo(2);
 
         if (Broker.isRaftMq()) { // RocketMQ 5 ignores the flag

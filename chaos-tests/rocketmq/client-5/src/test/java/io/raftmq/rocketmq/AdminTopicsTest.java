@@ -72,12 +72,12 @@ class AdminTopicsTest {
                         .get(topic)
                         .getWriteQueueNums())
                 .isEqualTo(2);
+        int readQueues = 0;
         for (var broker : f.admin.examineTopicRouteInfo(topic).getBrokerDatas()) {
-            assertThat(f.admin
-                            .examineTopicConfig(broker.selectBrokerAddr(), topic)
-                            .getReadQueueNums())
-                    .isEqualTo(2);
+            readQueues +=
+                    f.admin.examineTopicConfig(broker.selectBrokerAddr(), topic).getReadQueueNums();
         }
+        assertThat(readQueues).isEqualTo(2);
         assertThat(f.admin
                         .getUserTopicConfig(f.master(), false, Clients.TIMEOUT_MS)
                         .getTopicConfigTable())

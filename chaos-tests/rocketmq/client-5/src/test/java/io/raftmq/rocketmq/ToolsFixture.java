@@ -88,7 +88,7 @@ final class ToolsFixture implements AutoCloseable {
         consumer.getDefaultMQPushConsumerImpl().persistConsumerOffset();
     }
 
-    /** The sum of a group's offsets in the topic; -1 if it has none. */
+    /** The sum of a group's offsets in the topic; -1 if the tool finds no route to the group. */
     long committed(String ofGroup) throws Exception {
         try {
             return admin.examineConsumeStats(ofGroup, topic).getOffsetTable().values().stream()

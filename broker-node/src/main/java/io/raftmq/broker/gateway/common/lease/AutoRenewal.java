@@ -1,7 +1,9 @@
 package io.raftmq.broker.gateway.common.lease;
 
+import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.GatewayProgress;
 import io.raftmq.client.wire.proto.Lease;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a push consumer's messages invisible while it works on them or on those before them. Clients queue what they receive, and do
@@ -50,6 +53,16 @@ final class AutoRenewal {
         CompletableFuture<Boolean> renew(Source source, Lease lease, int invisibleMs);
     }
 
+    /** Tells the partition which messages an expiry may be blamed on. For all others it costs no attempt. */
+    interface Attempts {
+        /** A suspect may be in the listener. */
+        void begun(Source source, AckRun message, int invisibleMs);
+
+        void timedOut(Source source, AckRun message);
+    }
+
+    private record Place(Source source, long offset) {}
+
     private record Key(Source source, long leaseId) {}
 
     private static final class Held {
@@ -59,6 +72,8 @@ final class AutoRenewal {
         final long deliveredMs;
         final IntConsumer released;
         final BitSet settled = new BitSet();
+        final BitSet suspects = new BitSet(0);
+        int reportedSlot = -1;
         int left;
         long outcomeMs = Long.MIN_VALUE;
         /** When its consume timeout began. */
@@ -82,6 +97,7 @@ final class AutoRenewal {
     }
 
     private final Renewer renewer;
+    private final Attempts attempts;
     private final Pace pace = new Pace();
     /** In the order of delivery. */
     private final List<Held> held = new ArrayList<>();
@@ -92,7 +108,14 @@ final class AutoRenewal {
 
     private long foreignOutcomeMs = Long.MIN_VALUE;
 
-    AutoRenewal(Renewer renewer) {
+    /** The held leases with suspects, in the order of delivery. */
+    private final ArrayDeque<Held> suspected = new ArrayDeque<>();
+
+    /** The message that has timed out, if the consumer has finished nothing since. It may block the only thread. */
+    private @Nullable Place blocker;
+
+    AutoRenewal(Renewer renewer, Attempts attempts) {
+        this.attempts = attempts;
         this.renewer = renewer;
     }
 
@@ -105,16 +128,53 @@ final class AutoRenewal {
         return pace.room();
     }
 
-    void add(Source source, Lease lease, boolean lane, IntConsumer released, long nowMs) {
+    void add(Source source, Lease lease, List<Long> suspects, boolean lane, IntConsumer released, long nowMs) {
         Held added =
                 new Held(new Key(source, lease.getLeaseId()), lease, lane ? LANE_LEASE_MS : LEASE_MS, released, nowMs);
         held.add(added);
         byLease.computeIfAbsent(added.key, key -> new ArrayList<>(1)).add(added);
         pace.delivered(added.left);
+        for (long offset : suspects) {
+            if (offset >= lease.getFirstOffset() && offset < lease.getFirstOffset() + lease.getCount()) {
+                added.suspects.set((int) (offset - lease.getFirstOffset()));
+            }
+        }
+        if (!added.suspects.isEmpty()) {
+            suspected.add(added);
+            reportOldestSuspect();
+        }
+    }
+
+    /** One at a time, so that a crash charges none of those that wait behind it. */
+    private void reportOldestSuspect() {
+        while (!suspected.isEmpty()
+                && (suspected.element().left == 0
+                        || suspected.element().suspects.isEmpty())) {
+            suspected.remove();
+        }
+        Held oldest = suspected.peek();
+        if (oldest != null && blocker == null && oldest.reportedSlot != oldest.suspects.nextSetBit(0)) {
+            oldest.reportedSlot = oldest.suspects.nextSetBit(0);
+            attempts.begun(
+                    oldest.key.source,
+                    LeaseCalls.runOf(oldest.lease.getFirstOffset() + oldest.reportedSlot, oldest.key.leaseId),
+                    oldest.leaseMs);
+        }
+    }
+
+    /** Only the oldest message has certainly reached the listener. */
+    private void timedOut(Held each) {
+        Place oldest = new Place(each.key.source, each.lease.getFirstOffset() + each.settled.nextClearBit(0));
+        if (blocker == null || blocker.equals(oldest)) {
+            blocker = oldest;
+            attempts.timedOut(oldest.source, LeaseCalls.runOf(oldest.offset, each.key.leaseId));
+        }
+        release(each, each.left, false);
     }
 
     /** The consumer has finished a message, and the partition has answered. */
     void settled(Source source, long position, long leaseId, long nowMs) {
+        blocker = null;
         for (Held each : byLease.getOrDefault(new Key(source, leaseId), List.of())) {
             long slot = position - each.lease.getFirstOffset();
             if (slot >= 0 && slot < each.lease.getCount()) {
@@ -122,6 +182,8 @@ final class AutoRenewal {
                     each.settled.set((int) slot);
                     each.outcomeMs = nowMs;
                     release(each, Math.min(1, each.left), true);
+                    each.suspects.clear((int) slot);
+                    reportOldestSuspect();
                 }
                 return;
             }
@@ -203,12 +265,13 @@ final class AutoRenewal {
         held.removeIf(each -> each.left == 0);
         byLease.values().forEach(runs -> runs.removeIf(each -> each.left == 0));
         byLease.values().removeIf(List::isEmpty);
+        reportOldestSuspect();
         // Without room the consumer may be waiting for the node to notice acks that went elsewhere.
         int maxIntervalMs = room() > 0 ? LEASE_MS : FIRST_RENEWAL_MS;
         for (Held each : held) {
             long leftMs = each.sinceMs + consumeTimeoutMs + GRACE_MS - nowMs;
-            if (leftMs <= 0) {
-                release(each, each.left, false);
+            if (leftMs <= GRACE_MS / 2) { // while the lease still holds
+                timedOut(each);
             } else if (!each.renewing && nowMs - each.renewedMs >= Math.min(each.intervalMs, maxIntervalMs)) {
                 // In whole seconds, so that several leases can share a request.
                 renew(each, (int) Math.min(each.leaseMs, (leftMs + 999) / 1_000 * 1_000), nowMs);
@@ -225,6 +288,7 @@ final class AutoRenewal {
                 each.intervalMs = invisibleMs / 3;
             } else if (thrown == null || LeaseCalls.isGone(thrown)) {
                 each.outcomeMs = Math.max(each.outcomeMs, nowMs);
+                blocker = each.left > 0 ? null : blocker;
                 release(each, each.left, true);
             }
         });

@@ -35,6 +35,8 @@ public final class LeaseCalls {
         RENEW,
         /** As RENEW, but it fails only if no message of the run is leased any more. */
         RENEW_REST,
+        /** As RENEW, for one suspect that has reached the listener: if its prefetch lease expires now, the attempt has failed. */
+        BEGIN,
         RETRY_AFTER,
         RETRY_BY_POLICY,
         DEAD_LETTER
@@ -72,6 +74,13 @@ public final class LeaseCalls {
         }
     }
 
+    /** For messages that could not be encoded. Their prefetch leases would otherwise expire for ever without costing an attempt. */
+    public void failSuspects(Leased leased) {
+        for (AckRun suspect : leased.suspects()) {
+            var unused = submit(leased.source(), Kind.RETRY_BY_POLICY, 0, "the message could not be encoded", suspect);
+        }
+    }
+
     public static AckRun runOf(long position, long leaseId) {
         return AckRun.newBuilder()
                 .setFirstOffset(position)
@@ -95,7 +104,7 @@ public final class LeaseCalls {
         }
         List<Pending> batch = new ArrayList<>();
         List<AckRun> runs = new ArrayList<>();
-        while (!queue.isEmpty() && batch.size() < MAX_RUNS) {
+        while (!queue.isEmpty() && batch.size() < (key.kind == Kind.BEGIN ? 1 : MAX_RUNS)) {
             runs.add(queue.element().run);
             batch.add(queue.remove());
         }
@@ -142,7 +151,8 @@ public final class LeaseCalls {
                 .setNote(key.note)
                 .setInvisibleMs(key.invisibleMs)
                 .setRenewRest(key.kind == Kind.RENEW_REST)
-                .setFailed(key.kind != Kind.RENEW && key.kind != Kind.RENEW_REST)
+                .setFailed(key.kind != Kind.RENEW && key.kind != Kind.RENEW_REST && key.kind != Kind.BEGIN)
+                .setAlone(key.kind == Kind.BEGIN)
                 .setByPolicy(key.kind == Kind.RETRY_BY_POLICY || key.kind == Kind.DEAD_LETTER)
                 .setReject(key.kind == Kind.DEAD_LETTER)
                 .build();

@@ -5,6 +5,7 @@ import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.filter.SubscriptionCheck;
 import io.raftmq.broker.gateway.common.FanOut;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.Lease;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -45,8 +46,24 @@ public final class LeaseConsumer {
         this.profile = profile;
         this.membership = new Membership(client, group, profile);
         this.calls = new LeaseCalls(client, group);
-        this.renewal = new AutoRenewal((source, lease, ms) ->
-                calls.submit(source, LeaseCalls.Kind.RENEW_REST, ms, "", LeaseCalls.runOf(lease)));
+        this.renewal = new AutoRenewal(
+                (source, lease, ms) ->
+                        calls.submit(source, LeaseCalls.Kind.RENEW_REST, ms, "", LeaseCalls.runOf(lease)),
+                new AttemptReports(calls));
+    }
+
+    /** If a report fails, the message gets one more delivery. */
+    private record AttemptReports(LeaseCalls calls) implements AutoRenewal.Attempts {
+        @Override
+        public void begun(Source source, AckRun message, int invisibleMs) {
+            var unused = calls.submit(source, LeaseCalls.Kind.BEGIN, invisibleMs, "", message);
+        }
+
+        @Override
+        public void timedOut(Source source, AckRun message) {
+            var unused =
+                    calls.submit(source, LeaseCalls.Kind.RETRY_AFTER, 0, "the consume timeout has passed", message);
+        }
     }
 
     /**
@@ -121,7 +138,13 @@ public final class LeaseConsumer {
     public void hold(Leased leased, BitSet lanes, IntConsumer released) {
         long nowMs = client.nowMs();
         for (int i = 0; i < leased.leases().size(); i++) {
-            renewal.add(leased.source(), leased.leases().get(i), lanes.get(i), released, nowMs);
+            renewal.add(
+                    leased.source(),
+                    leased.leases().get(i),
+                    leased.header().getSuspectsList(),
+                    lanes.get(i),
+                    released,
+                    nowMs);
         }
     }
 
@@ -129,6 +152,11 @@ public final class LeaseConsumer {
     public void handBack(Source source, List<Lease> leases) {
         leases.forEach(lease -> renewal.forget(source, lease));
         calls.handBack(source, leases);
+    }
+
+    /** See {@link LeaseCalls#failSuspects}. */
+    public void failSuspects(Leased leased) {
+        calls.failSuspects(leased);
     }
 
     /** As {@link LeaseCalls#submit}, for one message, which may have been received through any node. */

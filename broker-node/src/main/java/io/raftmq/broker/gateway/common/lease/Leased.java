@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.common.lease;
 
 import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.Lease;
 import io.raftmq.client.wire.proto.ReceiveResponse;
 import java.nio.ByteBuffer;
@@ -26,6 +27,16 @@ public record Leased(Source source, String topic, ReceiveResponse header, ByteBu
 
     public List<Lease> leases() {
         return header.getLeasesList();
+    }
+
+    /** The messages whose prefetch leases have expired repeatedly, as runs of one. */
+    List<AckRun> suspects() {
+        return header.getSuspectsList().stream()
+                .flatMap(offset -> leases().stream()
+                        .filter(lease ->
+                                offset >= lease.getFirstOffset() && offset < lease.getFirstOffset() + lease.getCount())
+                        .map(lease -> LeaseCalls.runOf(offset, lease.getLeaseId())))
+                .toList();
     }
 
     /** Decodes each message, and passes it on with the index of its lease. From any thread. */

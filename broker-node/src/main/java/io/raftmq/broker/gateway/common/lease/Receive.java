@@ -10,6 +10,7 @@ import io.raftmq.broker.gateway.common.StoredRecord;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Lease;
+import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
 import io.raftmq.meta.model.Topic;
@@ -222,7 +223,10 @@ public final class Receive {
                 .setInvisibleMs(invisibleMs)
                 .setLaneInvisibleMs(demand.isRenewed() ? Math.min(AutoRenewal.LANE_LEASE_MS, invisibleMs) : 0)
                 .setLaneRun(demand.laneRun())
-                .setTerms(consumer.profile().expiry())
+                .setTerms(
+                        demand.prefetch()
+                                ? LeaseTerms.TERMS_PREFETCH
+                                : consumer.profile().expiry())
                 .build();
         // Giving up before the client does would hide what the leader still leases.
         long timeoutMs = Math.max(MIN_TIMEOUT_MS, demand.overtimeMs() + Math.min(0, leftMs));

@@ -18,6 +18,7 @@ import io.raftmq.client.wire.proto.Lease;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** One ReceiveMessage call. Owned by the client's event loop. */
 record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
@@ -99,17 +100,18 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
         return refusal;
     }
 
-    /** If this fails, the leases run out and count as attempts, so a corrupt batch ends as dead letters. */
+    /** If this fails, the leases run out, and a corrupt batch ends as dead letters. */
     private CompletableFuture<Delivery> encode(Leased leased) {
         String namespace = rpc.client().names().namespace();
-        if (leased.isSmall()) {
-            return CompletableFuture.completedFuture(Delivery.of(terms, namespace, leased));
-        }
-
-        return rpc.client()
-                .server()
-                .workers()
-                .run(() -> Delivery.of(terms, namespace, leased), rpc.client().loop());
+        Supplier<Delivery> encode = () -> Delivery.of(terms, namespace, leased);
+        CompletableFuture<Delivery> encoded = leased.isSmall()
+                ? CompletableFuture.supplyAsync(encode, Runnable::run)
+                : rpc.client().server().workers().run(encode, rpc.client().loop());
+        return encoded.whenComplete((delivery, thrown) -> {
+            if (thrown != null) {
+                member.consumer().failSuspects(leased);
+            }
+        });
     }
 
     private void deliver(Leased leased, Delivery delivery) {

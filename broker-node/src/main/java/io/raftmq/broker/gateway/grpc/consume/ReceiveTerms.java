@@ -51,8 +51,9 @@ record ReceiveTerms(
         if (request.getBatchSize() < 1) {
             throw new StatusException(Code.BAD_REQUEST, "the batch size must be at least 1");
         }
-        long waitMs =
-                request.hasLongPollingTimeout() ? ProtoTimes.millis(request.getLongPollingTimeout()) : DEFAULT_WAIT_MS;
+        long waitMs = request.hasLongPollingTimeout()
+                ? ProtoTimes.millis(request.getLongPollingTimeout())
+                : defaultWaitMs(deadlineMs);
         if (waitMs < 0) {
             throw new StatusException(Code.ILLEGAL_POLLING_TIME, "the long polling time must not be negative");
         }
@@ -72,6 +73,11 @@ record ReceiveTerms(
                 push ? 0 : invisibleMs(ProtoTimes.millis(request.getInvisibleDuration()), MIN_INVISIBLE_MS),
                 Math.max(0, Math.min(Math.min(waitMs, MAX_WAIT_MS), deadlineMs - MARGIN_MS)),
                 request.getAttemptId());
+    }
+
+    /** Early clients name no polling time. Their deadline is that time plus a request timeout, which is meant for the response. */
+    private static long defaultWaitMs(long deadlineMs) {
+        return Math.max(0, Math.min(DEFAULT_WAIT_MS, deadlineMs - Math.min(MAX_GRACE_MS, deadlineMs / 3)));
     }
 
     static int invisibleMs(long ms, int min) {
@@ -95,6 +101,7 @@ record ReceiveTerms(
                 leftMs,
                 Math.min(MAX_GRACE_MS, overtimeMs),
                 overtimeMs,
-                Demand.ALL);
+                Demand.ALL,
+                isPush());
     }
 }

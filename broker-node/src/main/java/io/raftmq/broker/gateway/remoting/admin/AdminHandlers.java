@@ -13,6 +13,7 @@ public final class AdminHandlers {
         new BrokerHandlers(context, traffic).register(table);
         new TopicListHandlers(context, catalog).register(table);
         new TopicChangeHandlers(context, catalog).register(table);
+        new OrderConfigHandlers(catalog).register(table);
         new GroupConfigHandlers(catalog, context.node()).register(table);
         new ProgressHandlers(context, catalog, traffic).register(table);
         new UserHandlers(context.node().access()).register(table);

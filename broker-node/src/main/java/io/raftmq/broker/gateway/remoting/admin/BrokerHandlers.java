@@ -1,6 +1,5 @@
 package io.raftmq.broker.gateway.remoting.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
@@ -47,13 +46,14 @@ final class BrokerHandlers {
     private CompletableFuture<Command> cluster(Exchange exchange) {
         ObjectNode body = JsonBody.object();
         ObjectNode brokers = body.putObject("brokerAddrTable");
-        ArrayNode names =
-                body.putObject("clusterAddrTable").putArray(context.settings().clusterName());
+        // Tools add up a cluster's members and divide queues among them. The second name is listed only for lookups
+        // from a route.
+        body.putObject("clusterAddrTable")
+                .putArray(context.settings().clusterName())
+                .add(Routes.BROKER);
         for (ObjectNode broker :
                 context.routes().inventory(exchange.connection().listener())) {
-            String name = broker.path("brokerName").asText();
-            brokers.set(name, broker);
-            names.add(name);
+            brokers.set(broker.path("brokerName").asText(), broker);
         }
         return Bodies.completed(exchange, body);
     }

@@ -74,16 +74,19 @@ final class Catalog {
         return image.group(group).filter(known -> !known.classic()).isPresent();
     }
 
+    /** Whether the request was sent to the second broker name, which has no queues of its own. */
+    boolean isSecondBroker(Exchange exchange) {
+        return exchange.connection().isNameServerPort()
+                && context.routes().inventory(exchange.connection().listener()).size() > 1;
+    }
+
     /**
      * The response to a deletion that was sent to the second broker name, which has no data of its own; else empty.
      * It cannot be a refusal, because tools ask every broker and stop at the first error.
      * The Go client asks only one broker, chosen at random, so its deletions always apply.
      */
     Optional<CompletableFuture<Command>> nothingToDelete(Exchange exchange) {
-        boolean second = exchange.connection().isNameServerPort()
-                && ClientKind.of(exchange.request()) != ClientKind.GO
-                && context.routes().inventory(exchange.connection().listener()).size() > 1;
-        return second
+        return isSecondBroker(exchange) && ClientKind.of(exchange.request()) != ClientKind.GO
                 ? Optional.of(CompletableFuture.completedFuture(exchange.request()
                         .success()
                         .withRemark(Routes.SECOND_BROKER + " stores nothing; delete from the broker " + Routes.BROKER)))

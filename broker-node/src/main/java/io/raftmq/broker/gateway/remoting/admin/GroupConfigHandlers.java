@@ -16,6 +16,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
 import io.raftmq.client.wire.proto.DeleteOffsetsRequest;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.store.GroupId;
 import java.util.List;
 import java.util.Map;
@@ -42,11 +43,13 @@ final class GroupConfigHandlers {
     void register(CommandTable table) {
         table.register(UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, exchange -> {
             exchange.requireAdministrator();
-            return declare(exchange, List.of(JsonBody.read(exchange.request())));
+            return catalog.catchUp(exchange)
+                    .thenCompose(image -> declare(exchange, List.of(JsonBody.read(exchange.request()))));
         });
         table.register(UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, exchange -> {
             exchange.requireAdministrator();
-            return declare(exchange, ConfigFields.list(exchange.request(), "groupConfigList"));
+            return catalog.catchUp(exchange)
+                    .thenCompose(image -> declare(exchange, ConfigFields.list(exchange.request(), "groupConfigList")));
         });
         table.register(GET_ALL_SUBSCRIPTIONGROUP_CONFIG, this::configs);
         table.register(DELETE_SUBSCRIPTIONGROUP, exchange -> {
@@ -65,6 +68,7 @@ final class GroupConfigHandlers {
     /** Reads all configurations before it applies one. */
     private CompletableFuture<Command> declare(Exchange exchange, List<JsonNode> configs) {
         List<AlterGroupRequest> changes = configs.stream()
+                .map(config -> catalog.isSecondBroker(exchange) ? GroupDeclaration.withRetryQueue(config) : config)
                 .map(config ->
                         GroupDeclaration.read(GroupDeclaration.withDefaults(config, node.defaults()), exchange.image()))
                 .toList();
@@ -118,12 +122,18 @@ final class GroupConfigHandlers {
         });
     }
 
+    /** Tools expect every broker to know every group, and add up the retry queues. */
+    private ObjectNode describe(Exchange exchange, MetadataImage image, String group) {
+        ObjectNode config = GroupDeclaration.write(image, group);
+        return catalog.isSecondBroker(exchange) ? config.put("retryQueueNums", 0) : config;
+    }
+
     private CompletableFuture<Command> configs(Exchange exchange) {
         return catalog.catchUp(exchange).thenApply(image -> {
             ObjectNode body = JsonBody.object();
             body.set("dataVersion", Bodies.dataVersion(image));
             ObjectNode configs = body.putObject("subscriptionGroupTable");
-            catalog.groups(exchange).forEach(group -> configs.set(group, GroupDeclaration.write(image, group)));
+            catalog.groups(exchange).forEach(group -> configs.set(group, describe(exchange, image, group)));
             return Bodies.response(exchange, body)
                     .withFields(Map.of("totalGroupNum", Integer.toString(configs.size())));
         });
@@ -136,7 +146,7 @@ final class GroupConfigHandlers {
             if (!catalog.groups(exchange).contains(group)) {
                 throw missing(group);
             }
-            return Bodies.response(exchange, GroupDeclaration.write(image, group));
+            return Bodies.response(exchange, describe(exchange, image, group));
         });
     }
 }

@@ -33,6 +33,13 @@ public final class GroupDeclaration {
                 : config;
     }
 
+    /** For a configuration that may have been read from the second broker name, which shows no retry queue. */
+    static JsonNode withRetryQueue(JsonNode config) {
+        return config instanceof ObjectNode object && fields(config).number("retryQueueNums", 1) == 0
+                ? object.deepCopy().put("retryQueueNums", 1)
+                : config;
+    }
+
     /** Refuses what cannot be honoured. It stores only settings: the first consumer chooses the protocol. */
     static AlterGroupRequest read(JsonNode config, MetadataImage image) {
         String group = config.path("groupName").asText("");
@@ -62,9 +69,13 @@ public final class GroupDeclaration {
                 throw fields.needsUpgrade("turning off consumeEnable or consumeBroadcastEnable");
             }
         }
+        GroupSettings.Builder change = settings(config, image.featureLevel()).setMaxAttempts(retries + 1);
+        if (GroupRetryPolicies.read(config).equals(GroupRetryPolicies.read(write(image, group)))) {
+            change.clearRetry(); // tools are shown a rounded multiplier, which must not replace the real one
+        }
         return AlterGroupRequest.newBuilder()
                 .setGroup(group)
-                .setChange(settings(config, image.featureLevel()).setMaxAttempts(retries + 1))
+                .setChange(change)
                 .setDeclare(true)
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.admin;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.gateway.common.FanOut;
 import io.raftmq.broker.gateway.common.TopicNames;
@@ -14,6 +15,7 @@ import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.client.wire.proto.TrafficReport;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +28,7 @@ final class ProgressHandlers {
     private static final int GET_TOPIC_STATS_INFO = 202;
     private static final int GET_CONSUME_STATS = 208;
     private static final int QUERY_TOPIC_CONSUME_BY_WHO = 300;
+    private static final int GET_BROKER_CONSUME_STATS = 317;
     private static final int QUERY_TOPICS_BY_CONSUMER = 343;
 
     private final GatewayContext context;
@@ -41,6 +44,7 @@ final class ProgressHandlers {
     void register(CommandTable table) {
         table.register(GET_TOPIC_STATS_INFO, this::topicStats);
         table.register(GET_CONSUME_STATS, this::consumeStats);
+        table.register(GET_BROKER_CONSUME_STATS, this::brokerConsumeStats);
         table.register(QUERY_TOPIC_CONSUME_BY_WHO, this::groupsOfTopic);
         table.register(QUERY_TOPICS_BY_CONSUMER, this::topicsOfGroup);
     }
@@ -105,44 +109,89 @@ final class ProgressHandlers {
                 .filter(name -> !name.isBlank())
                 .map(TopicNames::toNative)
                 .collect(Collectors.toSet());
-        long onlyUid = wanted.size() == 1
-                ? exchange.image()
-                        .topic(wanted.iterator().next())
-                        .map(Topic::uid)
-                        .orElse(0L)
-                : 0;
-        return traffic.of(exchange, onlyUid, group).thenCompose(reports -> {
-            List<Topic> topics = topics(exchange, group, reports).stream()
-                    .filter(topic -> wanted.isEmpty() || wanted.contains(topic.name()))
-                    .toList();
-            double rate = ClusterTraffic.sum(
-                            reports, report -> report.getConsumed().getMinute())
-                    .getPerSecond();
-            return FanOut.each(topics, exchange.connection().loop(), topic -> progress(exchange, topic, group))
-                    .thenApply(byTopic -> Bodies.response(
-                            exchange,
-                            QueueTables.offsetTable(byTopic.stream()
-                                            .flatMap(List::stream)
-                                            .toList())
-                                    .put("consumeTps", rate)));
-        });
+        wanted.forEach(exchange::requireReceive);
+        CompletableFuture<List<TopicProgress>> progress =
+                wanted.isEmpty() ? startedTopics(exchange, group) : namedTopics(exchange, group, wanted);
+        return progress.thenApply(topics -> Bodies.response(exchange, TopicProgress.consumeStats(topics)));
     }
 
-    /** Nothing for a topic in which the group has no offset, as with a broadcasting group, whose clients keep their own. */
-    private static CompletableFuture<List<String>> progress(Exchange exchange, Topic topic, String group) {
+    /** A topic has its rows even before the group's first commit: connectors start at these offsets. */
+    private CompletableFuture<List<TopicProgress>> namedTopics(Exchange exchange, String group, Set<String> names) {
+        CompletableFuture<MetadataImage> current =
+                names.stream().allMatch(name -> exchange.image().topic(name).isPresent())
+                        ? CompletableFuture.completedFuture(exchange.image())
+                        : catalog.catchUp(exchange);
+        return current.thenCompose(image -> FanOut.each(
+                names.stream()
+                        .filter(name -> image.topic(name).isPresent() || TopicNames.isImplicit(name))
+                        .toList(),
+                exchange.connection().loop(),
+                name -> image.topic(name)
+                        .map(topic -> progress(exchange, topic, group))
+                        .orElseGet(() -> CompletableFuture.completedFuture(TopicProgress.ofImplicitTopic(name)))));
+    }
+
+    /** Omits a topic in which the group has no offset, as with a broadcasting group, whose clients keep their own. */
+    private CompletableFuture<List<TopicProgress>> startedTopics(Exchange exchange, String group) {
+        return traffic.of(exchange, 0, group)
+                .thenCompose(reports -> FanOut.each(
+                        topics(exchange, group, reports),
+                        exchange.connection().loop(),
+                        topic -> progress(exchange, topic, group)))
+                .thenApply(
+                        topics -> topics.stream().filter(TopicProgress::started).toList());
+    }
+
+    private CompletableFuture<TopicProgress> progress(Exchange exchange, Topic topic, String group) {
         return QueueProgress.read(exchange, topic, group)
-                .thenApply(queues -> queues.stream().noneMatch(QueueProgress::started)
-                        ? List.of()
-                        : queues.stream()
-                                .map(queue -> QueueTables.entry(
-                                        TopicNames.toClient(topic.name()),
-                                        queue.partition(),
-                                        JsonBody.object()
-                                                .put("brokerOffset", queue.end())
-                                                .put("consumerOffset", queue.consumed())
-                                                .put("pullOffset", queue.pulled())
-                                                .put("lastTimestamp", queue.consumedMs())))
-                                .toList());
+                .thenCombine(
+                        traffic.of(exchange, topic.uid(), group),
+                        (queues, reports) -> new TopicProgress(
+                                TopicNames.toClient(topic.name()),
+                                topic.config().attributes().ordered(),
+                                queues,
+                                ClusterTraffic.sum(
+                                                reports,
+                                                report -> report.getConsumed().getMinute())
+                                        .getPerSecond()));
+    }
+
+    private CompletableFuture<Command> brokerConsumeStats(Exchange exchange) {
+        exchange.requireAdministrator();
+        boolean onlyOrdered = exchange.request().isTrue("isOrder");
+        List<String> groups =
+                exchange.connection().isNameServerPort() ? List.of() : List.copyOf(catalog.groups(exchange));
+        return FanOut.each(groups, exchange.connection().loop(), group -> startedTopics(exchange, group))
+                .thenApply(byGroup -> {
+                    ObjectNode body = JsonBody.object()
+                            .put(
+                                    "brokerAddr",
+                                    context.nodes()
+                                            .self(exchange.connection().listener())
+                                            .brokerAddress());
+                    ArrayNode list = body.putArray("consumeStatsList");
+                    List<QueueProgress> queues = new ArrayList<>();
+                    for (int i = 0; i < groups.size(); i++) {
+                        ArrayNode ofGroup = list.addObject().putArray(groups.get(i));
+                        for (TopicProgress topic : byGroup.get(i)) {
+                            if (topic.ordered() || !onlyOrdered) {
+                                ofGroup.add(TopicProgress.consumeStats(List.of(topic)));
+                                queues.addAll(topic.queues());
+                            }
+                        }
+                    }
+                    body.put(
+                            "totalDiff",
+                            queues.stream()
+                                    .mapToLong(queue -> queue.end() - queue.consumed())
+                                    .sum());
+                    body.put(
+                            "totalInflightDiff",
+                            queues.stream()
+                                    .mapToLong(queue -> queue.pulled() - queue.consumed())
+                                    .sum());
+                    return Bodies.response(exchange, body);
+                });
     }
 
     /** The topics that the group subscribes to and, unless it is a native group, those in which it has offsets. */

@@ -8,9 +8,8 @@ import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
-import io.raftmq.broker.gateway.remoting.codec.RefusedException;
-import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.route.Routes;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.ApiKey;
@@ -24,9 +23,6 @@ import java.util.concurrent.CompletableFuture;
 final class TopicChangeHandlers {
     private static final int UPDATE_AND_CREATE_TOPIC = 17;
     private static final int UPDATE_AND_CREATE_TOPIC_LIST = 18;
-    private static final int PUT_KV_CONFIG = 100;
-    private static final int GET_KV_CONFIG = 101;
-    private static final int DELETE_KV_CONFIG = 102;
     private static final int DELETE_TOPIC_IN_BROKER = 215;
     private static final int DELETE_TOPIC_IN_NAMESRV = 216;
 
@@ -55,20 +51,6 @@ final class TopicChangeHandlers {
             return catalog.catchUp(exchange)
                     .thenApply(image -> exchange.request().success());
         });
-        table.register(PUT_KV_CONFIG, TopicChangeHandlers::orderConfig);
-        table.register(DELETE_KV_CONFIG, TopicChangeHandlers::orderConfig);
-        table.register(GET_KV_CONFIG, exchange -> {
-            throw new RefusedException(ResponseCode.QUERY_NOT_FOUND, "RaftMQ stores no name server key-value settings");
-        });
-    }
-
-    /** The list of an ordered topic's queues keeps routes stable while brokers fail. Ours always are, so nothing is stored. */
-    private static CompletableFuture<Command> orderConfig(Exchange exchange) {
-        exchange.requireAdministrator();
-        if (!exchange.request().text("namespace").equals("ORDER_TOPIC_CONFIG")) {
-            throw new RefusedException(ResponseCode.NOT_SUPPORTED, "RaftMQ stores no name server key-value settings");
-        }
-        return CompletableFuture.completedFuture(exchange.request().success());
     }
 
     private CompletableFuture<Command> update(Exchange exchange) {
@@ -79,11 +61,13 @@ final class TopicChangeHandlers {
                 exchange, List.of(config.put("topicName", exchange.request().text("topic"))));
     }
 
-    /** Reads all configurations before it applies one. */
+    /** Reads all configurations before it applies one. The second broker's own layout says nothing about the topic. */
     private CompletableFuture<Command> declare(Exchange exchange, List<JsonNode> configs) {
         long retentionMs = context.node().config().topicDefaults().retentionMs();
         return catalog.catchUp(exchange)
                 .thenApply(image -> configs.stream()
+                        .filter(config -> !(catalog.isSecondBroker(exchange)
+                                && Routes.isLayoutOfSecondBroker(TopicDeclaration.queues(config))))
                         .map(config -> TopicDeclaration.read(config, retentionMs, image.featureLevel()))
                         .toList())
                 .thenCompose(all -> FanOut.each(all, exchange.connection().loop(), wanted -> apply(exchange, wanted)))

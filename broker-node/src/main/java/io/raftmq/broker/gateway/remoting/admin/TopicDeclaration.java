@@ -33,11 +33,8 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
 
     static TopicDeclaration read(JsonNode config, long defaultRetentionMs, int featureLevel) {
         String name = config.path("topicName").asText("");
-        ConfigFields fields = new ConfigFields("topic " + RefusedException.quote(name), config);
-        QueueCounts queues = new QueueCounts(
-                fields.number("readQueueNums", 0),
-                fields.number("writeQueueNums", 0),
-                fields.number("perm", READ_WRITE));
+        ConfigFields fields = fields(config);
+        QueueCounts queues = queues(config);
         fields.require(
                 !name.equals(TopicNames.AUTO_CREATE),
                 "it is reserved; use raftmq cluster alter to switch automatic creation on or off");
@@ -67,6 +64,19 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
             change.clearOrdered().clearMessageType();
         }
         return new TopicDeclaration(name, queues, change.build());
+    }
+
+    static QueueCounts queues(JsonNode config) {
+        ConfigFields fields = fields(config);
+        return new QueueCounts(
+                fields.number("readQueueNums", 0),
+                fields.number("writeQueueNums", 0),
+                fields.number("perm", READ_WRITE));
+    }
+
+    private static ConfigFields fields(JsonNode config) {
+        return new ConfigFields(
+                "topic " + RefusedException.quote(config.path("topicName").asText("")), config);
     }
 
     private static void attribute(

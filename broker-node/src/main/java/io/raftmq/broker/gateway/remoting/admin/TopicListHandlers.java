@@ -5,6 +5,7 @@ import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
+import io.raftmq.broker.gateway.remoting.route.Routes;
 import io.raftmq.broker.gateway.remoting.route.Topics;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
@@ -12,6 +13,7 @@ import io.raftmq.meta.model.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Lists topics and their queue counts. */
@@ -56,7 +58,11 @@ final class TopicListHandlers {
 
     private CompletableFuture<Command> systemTopics(Exchange exchange) {
         List<String> names = List.of(
-                TopicNames.AUTO_CREATE, TopicNames.TRACE, context.settings().clusterName());
+                TopicNames.AUTO_CREATE,
+                TopicNames.TRACE,
+                Routes.BROKER,
+                Routes.SECOND_BROKER,
+                context.settings().clusterName());
         return Bodies.completed(exchange, Bodies.names("topicList", names));
     }
 
@@ -65,15 +71,16 @@ final class TopicListHandlers {
             ObjectNode body = JsonBody.object();
             body.set("dataVersion", Bodies.dataVersion(image));
             ObjectNode configs = body.putObject("topicConfigTable");
-            catalog.topics(exchange)
-                    .keySet()
-                    .forEach(name -> configs.set(
+            Set<String> names = catalog.isSecondBroker(exchange)
+                    ? Set.of()
+                    : catalog.topics(exchange).keySet();
+            names.forEach(name -> configs.set(
+                    name,
+                    TopicDeclaration.write(
                             name,
-                            TopicDeclaration.write(
-                                    name,
-                                    image.topic(TopicNames.toNative(name))
-                                            .filter(topic -> exchange.maySee(topic.name()))
-                                            .orElse(null))));
+                            image.topic(TopicNames.toNative(name))
+                                    .filter(topic -> exchange.maySee(topic.name()))
+                                    .orElse(null))));
             return Bodies.response(exchange, body)
                     .withFields(Map.of("totalTopicNum", Integer.toString(configs.size())));
         });
@@ -87,7 +94,11 @@ final class TopicListHandlers {
             if (topic.isEmpty() && !TopicNames.isImplicit(name)) {
                 throw Topics.missing(name);
             }
-            return Bodies.response(exchange, TopicDeclaration.write(name, topic.orElse(null)));
+            ObjectNode config = TopicDeclaration.write(name, topic.orElse(null));
+            if (catalog.isSecondBroker(exchange)) {
+                config.put("readQueueNums", 0).put("writeQueueNums", 0);
+            }
+            return Bodies.response(exchange, config);
         });
     }
 }

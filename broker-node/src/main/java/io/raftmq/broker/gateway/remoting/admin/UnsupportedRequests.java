@@ -35,14 +35,18 @@ public final class UnsupportedRequests {
                 "GET_BROKER_HA_STATUS=907 CONTROLLER_GET_REPLICA_INFO=1004 CONTROLLER_GET_SYNC_STATE_DATA=1006 "
                         + "GET_BROKER_EPOCH_CACHE=1007 GET_SYNC_STATE_DATA_REQUEST=1017");
         add("use raftmq leader transfer", "CONTROLLER_ELECT_MASTER=1002");
-        add("use raftmq node drain", "WIPE_WRITE_PERM_OF_BROKER=205 ADD_WRITE_PERM_OF_BROKER=327");
+        add(
+                "to restart a node, just stop it: it serves its clients until they have moved. To stop the sends to a topic, use mqadmin updateTopicPerm -c",
+                "WIPE_WRITE_PERM_OF_BROKER=205");
+        add(
+                "a restarted node takes sends again by itself. To end a drain, use raftmq node drain --undo",
+                "ADD_WRITE_PERM_OF_BROKER=327");
         add("use raftmq node remove", "UNREGISTER_BROKER=104 REMOVE_BROKER=903 CLEAN_BROKER_DATA=1011");
         add("add a node with raftmq server", "REGISTER_BROKER=103 ADD_BROKER=902 CONTROLLER_REGISTER_BROKER=1003");
         add("use raftmq partition move", "CONTROLLER_ALTER_SYNC_STATE_SET=1001");
         add(
                 "use raftmq group describe",
-                "GET_ALL_CONSUMER_OFFSET=43 INVOKE_BROKER_TO_GET_CONSUMER_STATUS=223 "
-                        + "QUERY_CORRECTION_OFFSET=308 GET_BROKER_CONSUME_STATS=317");
+                "GET_ALL_CONSUMER_OFFSET=43 INVOKE_BROKER_TO_GET_CONSUMER_STATUS=223 QUERY_CORRECTION_OFFSET=308");
         add(
                 "use raftmq group reset-offset",
                 "RESET_CONSUMER_OFFSET_IN_CONSUMER=211 RESET_CONSUMER_OFFSET_IN_BROKER=212");

@@ -42,6 +42,7 @@ final class MembershipHandlers {
     private final PopMembers pop;
     private final RefusalReporter reporter;
     private final DuplicateIds duplicates;
+    private final AssignedConsumers assigned = new AssignedConsumers();
 
     MembershipHandlers(
             GatewayContext context,
@@ -67,19 +68,24 @@ final class MembershipHandlers {
         table.register(GET_CONSUMER_LIST_BY_GROUP, this::members);
     }
 
-    /** A group that is refused does not keep the client's other groups from being registered. */
     private CompletableFuture<Command> heartbeat(Exchange exchange) {
+        JsonNode body = JsonBody.read(exchange.request());
+        GatewayClient client =
+                Heartbeats.read(exchange.request(), body, exchange.connection().address(), System.currentTimeMillis());
+        return assigned.identify(exchange, client).thenCompose(identified -> admit(exchange, client, body));
+    }
+
+    /** A group that is refused does not keep the client's other groups from being registered. */
+    private CompletableFuture<Command> admit(Exchange exchange, GatewayClient client, JsonNode body) {
         ClientConnection connection = exchange.connection();
         Command request = exchange.request();
-        JsonNode body = JsonBody.read(request);
-        GatewayClient client = Heartbeats.read(request, body, connection.address(), System.currentTimeMillis());
         Command response = request.success();
         SortedMap<String, GatewayConsumer> accepted = new TreeMap<>();
         for (GatewayConsumer consumer : client.getConsumersList()) {
             try {
                 requireGrants(exchange, consumer);
                 clients.requireOwner(consumer.getGroup(), client.getId(), exchange.userName());
-                accepted.put(consumer.getGroup(), pop.annotate(exchange, consumer));
+                accepted.put(consumer.getGroup(), pop.annotate(exchange, assigned.annotate(connection, consumer)));
             } catch (RefusedException refused) {
                 context.counters().refused().increment();
                 reporter.report(
@@ -122,6 +128,7 @@ final class MembershipHandlers {
             exchange.requireGroup(group);
         }
         clients.requireOwner(group, request.text("clientID"), exchange.userName());
+        assigned.forget(exchange.connection(), group);
         long began = System.nanoTime();
         // The members that take its queues over must find its last commits.
         return queues.awaitEarlier(exchange, AWAIT_COMMITS_MS)

@@ -47,7 +47,8 @@ record Pop(Command request, String group, String topic, Demand demand, long born
                 Math.max(0, Math.min(MAX_WAIT_MS, request.number("pollTime", 0))),
                 GRACE_MS,
                 GRACE_MS,
-                queue < 0 ? Demand.ALL : queue);
+                queue < 0 ? Demand.ALL : queue,
+                false);
         long bornMs = request.number("bornTime", 0);
         return new Pop(
                 request, group, topic, demand, bornMs > 0 ? bornMs : System.currentTimeMillis(), System.nanoTime());

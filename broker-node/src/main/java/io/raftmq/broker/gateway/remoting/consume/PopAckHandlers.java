@@ -129,20 +129,19 @@ final class PopAckHandlers {
 
     private CompletableFuture<Boolean> settle(Exchange exchange, Ack ack, LeaseCalls.Kind kind, int invisibleMs) {
         String note = kind == LeaseCalls.Kind.DEAD_LETTER ? PopDelivery.EXHAUSTED : "";
-        return members.of(exchange, ack.group)
-                .leases()
-                .settle(ack.receipt, kind, invisibleMs, note)
-                .handle((done, thrown) -> {
-                    if (thrown != null && !LeaseCalls.isGone(thrown)) {
-                        throw Futures.rethrow(thrown);
-                    }
-                    if (thrown != null || !done) {
-                        throw new RefusedException(
-                                        ResponseCode.NO_MESSAGE,
-                                        "the receipt has expired: the message is settled, or is delivered again")
-                                .as(Refusal.Kind.ACK);
-                    }
-                    return true;
-                });
+        PopLeases leases = members.of(exchange, ack.group).leases();
+        leases.finished(ack.receipt);
+        return leases.settle(ack.receipt, kind, invisibleMs, note).handle((done, thrown) -> {
+            if (thrown != null && !LeaseCalls.isGone(thrown)) {
+                throw Futures.rethrow(thrown);
+            }
+            if (thrown != null || !done) {
+                throw new RefusedException(
+                                ResponseCode.NO_MESSAGE,
+                                "the receipt has expired: the message is settled, or is delivered again")
+                        .as(Refusal.Kind.ACK);
+            }
+            return true;
+        });
     }
 }

@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.TopicNames;
+import io.raftmq.broker.gateway.common.lease.Demand;
 import io.raftmq.broker.gateway.common.lease.Leased;
 import io.raftmq.broker.gateway.common.lease.Receive;
 import io.raftmq.broker.gateway.remoting.codec.Command;
@@ -16,6 +17,7 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.GatewayConsumer.PopSupport;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.WhenExhausted;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -25,6 +27,8 @@ final class PopHandler implements CommandHandler {
 
     /** A push consumer repeats an empty pop at once. */
     private static final int PAUSE_MS = 500;
+
+    private static final Duration RECOUNT_INTERVAL = Duration.ofSeconds(1);
 
     private final GatewayContext context;
     private final PopMembers members;
@@ -47,8 +51,27 @@ final class PopHandler implements CommandHandler {
                         ResponseCode.INVALID_PARAMETER,
                         "topic " + topic + " has no queue " + pop.demand().partition());
             }
-            return receive(exchange, pop, members.of(exchange, group));
+            PopMember member = members.of(exchange, group);
+            int epoch = member.epoch();
+            return awaitRoom(exchange, pop, member)
+                    .thenCompose(waited -> member.epoch() == epoch
+                            ? receive(exchange, pop, member)
+                            : CompletableFuture.completedFuture(pop.empty()));
         });
+    }
+
+    /** Only the client knows the size of its pool, and whether expired messages still occupy it. */
+    private static CompletableFuture<?> awaitRoom(Exchange exchange, Pop pop, PopMember member) {
+        if (!isPush(pop, member) || isAbandoned(pop, member)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        if (member.leases().room() <= 0) {
+            var unused = member.settings().refresh(RECOUNT_INTERVAL);
+            return member.leases().awaitRoom(Math.min(PAUSE_MS, pop.demand().waitMs()));
+        }
+        return member.settings().maxRetries().isEmpty()
+                ? PopMembers.awaitBriefly(exchange, member.settings().refresh())
+                : CompletableFuture.completedFuture(true);
     }
 
     private CompletableFuture<Command> receive(Exchange exchange, Pop pop, PopMember member) {
@@ -65,7 +88,12 @@ final class PopHandler implements CommandHandler {
                                     + " has members that pull; to use POP, stop them or switch them with mqadmin setConsumeMode")
                     .as(Refusal.Kind.GROUP_MODE);
         }
-        Receive receive = member.consumer(pop.fromFirst()).receive(pop.demand(), () -> true, exchange.memory());
+        Demand demand =
+                isPush(pop, member) ? pop.demand().prefetching(member.leases().room()) : pop.demand();
+        if (demand.maxMessages() <= 0) {
+            return CompletableFuture.completedFuture(pop.empty());
+        }
+        Receive receive = member.consumer(pop.fromFirst()).receive(demand, () -> true, exchange.memory());
         return receive.resultOrEmpty()
                 .thenCompose(leased -> leased.isEmpty()
                         ? CompletableFuture.completedFuture(pop.empty())
@@ -101,17 +129,23 @@ final class PopHandler implements CommandHandler {
                                 || member.settings().maxRetries().isPresent()));
     }
 
-    /** An application can lower its limit while it runs, which matters only to retries. */
+    /** An application can lower its limit while it runs, which matters only to retries. A suspect needs its current load. */
     private static CompletableFuture<?> askSettings(Exchange exchange, Pop pop, PopMember member, Leased leased) {
-        boolean needed = member.settings().maxRetries().isEmpty()
+        boolean hasSuspects = leased.header().getSuspectsCount() > 0;
+        boolean needed = hasSuspects
+                || member.settings().maxRetries().isEmpty()
                 || leased.leases().stream().anyMatch(lease -> lease.getAttempt() > 1);
         return needed && isPush(pop, member)
-                ? PopMembers.awaitBriefly(exchange, member.settings().refresh())
+                ? PopMembers.awaitBriefly(
+                                exchange,
+                                hasSuspects
+                                        ? member.settings().refresh(Duration.ZERO)
+                                        : member.settings().refresh())
                         .thenRun(member.settings()::raiseGroupLimit)
                 : CompletableFuture.completedFuture(true);
     }
 
-    /** If encoding fails, the leases run out and count as attempts, so a corrupt batch ends as dead letters. */
+    /** If encoding fails, the leases run out, and a corrupt batch ends as dead letters. */
     private CompletableFuture<Command> deliver(Exchange exchange, Pop pop, PopMember member, Leased leased) {
         ClientConnection connection = exchange.connection();
         PopDelivery delivery = new PopDelivery(
@@ -121,17 +155,27 @@ final class PopHandler implements CommandHandler {
                 exchange.image().settingsOf(pop.group()).whenExhausted() == WhenExhausted.EXHAUSTED_DEAD_LETTER);
         Supplier<Command> encode = () -> delivery.encode(leased, context.writer(connection));
         CompletableFuture<Command> encoded =
-                leased.isSmall() ? CompletableFuture.completedFuture(encode.get()) : exchange.offLoop(encode);
-        return encoded.thenApply(response -> {
-            delivery.settleWithheld(member.leases());
-            if (!connection.isOpen() || connection.isBehind() || isAbandoned(pop, member)) {
-                var unused = member.leases().handBack(delivery.delivered());
-                throw new RefusedException(ResponseCode.FLOW_CONTROL, "the client is not reading its responses");
-            }
-            delivery.delivered()
-                    .forEach(receipt ->
-                            member.leases().hold(receipt, pop.demand().invisibleMs()));
-            return response;
-        });
+                leased.isSmall() ? CompletableFuture.supplyAsync(encode, Runnable::run) : exchange.offLoop(encode);
+        return encoded.whenComplete((response, thrown) -> {
+                    if (thrown != null) {
+                        member.leases().failSuspects(leased);
+                    }
+                })
+                .thenApply(response -> {
+                    delivery.settleWithheld(member.leases());
+                    if (!connection.isOpen() || connection.isBehind() || isAbandoned(pop, member)) {
+                        var unused = member.leases().handBack(delivery.delivered());
+                        throw new RefusedException(
+                                ResponseCode.FLOW_CONTROL, "the client is not reading its responses");
+                    }
+                    if (isPush(pop, member)) {
+                        member.leases()
+                                .hold(
+                                        delivery.delivered(),
+                                        leased.header().getSuspectsList(),
+                                        pop.demand().invisibleMs());
+                    }
+                    return response;
+                });
     }
 }

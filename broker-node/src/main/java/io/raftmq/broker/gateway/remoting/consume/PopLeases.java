@@ -2,11 +2,11 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.lease.LeaseCalls;
+import io.raftmq.broker.gateway.common.lease.Leased;
 import io.raftmq.broker.gateway.common.lease.Source;
 import io.raftmq.broker.gateway.remoting.codec.PopReceipt;
-import java.util.HashMap;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,27 +14,66 @@ import java.util.concurrent.CompletableFuture;
  * the other members should not have to wait for that. Owned by the connection's event loop.
  */
 final class PopLeases {
-    /** Further leases just run out. */
-    private static final int MAX_HELD = 4_096;
 
     private final PopClient client;
     private final LeaseCalls calls;
-    private final Map<PopReceipt, Long> heldUntilMs = new HashMap<>();
+    private final PopWindow window;
 
-    PopLeases(PopClient client, String group) {
+    /** The pops that wait for room, one for each topic. They take turns. */
+    private final ArrayDeque<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
+
+    PopLeases(PopClient client, String group, PopWindow window) {
+        this.window = window;
         this.client = client;
         this.calls = new LeaseCalls(client, group);
     }
 
-    void hold(PopReceipt receipt, int invisibleMs) {
-        if (receipt.kind() != PopReceipt.Kind.DIRECT && heldUntilMs.size() < MAX_HELD) {
-            heldUntilMs.put(receipt, client.nowMs() + invisibleMs);
+    int room() {
+        return window.room();
+    }
+
+    /** Completes when an outcome has made room, or after that time. */
+    CompletableFuture<?> awaitRoom(long maxWaitMs) {
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        waiting.add(turn);
+        var timer = client.later(maxWaitMs, () -> turn.complete(waiting.remove(turn)));
+        return turn.thenRun(() -> timer.cancel(false));
+    }
+
+    /** See {@link PopWindow#delivered}. */
+    void hold(List<PopReceipt> receipts, List<Long> suspectOffsets, int invisibleMs) {
+        if (!suspectOffsets.isEmpty()) {
+            forgetExpired();
         }
+        window.delivered(receipts, suspectOffsets, invisibleMs, client.nowMs());
+        reportBegun();
+    }
+
+    /** The consumer has reported an outcome. */
+    void finished(PopReceipt receipt) {
+        window.finished(receipt, client.nowMs());
+        reportBegun();
+        if (room() > 0 && !waiting.isEmpty()) {
+            CompletableFuture<Boolean> turn = waiting.remove();
+            // After the other acks that were read from the socket in the same turn.
+            client.loop().execute(() -> turn.complete(true));
+        }
+    }
+
+    /** If a report fails, the suspect gets one more delivery. */
+    private void reportBegun() {
+        window.takeBegun(client.nowMs(), (receipt, leftMs) -> {
+            var unused = settle(receipt, LeaseCalls.Kind.BEGIN, Math.max(Pop.MIN_INVISIBLE_MS, leftMs), "");
+        });
+    }
+
+    /** See {@link LeaseCalls#failSuspects}. */
+    void failSuspects(Leased leased) {
+        calls.failSuspects(leased);
     }
 
     /** See {@link LeaseCalls#submit}. */
     CompletableFuture<Boolean> settle(PopReceipt receipt, LeaseCalls.Kind kind, int invisibleMs, String note) {
-        heldUntilMs.remove(receipt);
         return calls.submit(
                 new Source(receipt.topicUid(), receipt.partition(), ""),
                 kind,
@@ -51,11 +90,10 @@ final class PopLeases {
     }
 
     CompletableFuture<?> handBackHeld() {
-        return handBack(List.copyOf(heldUntilMs.keySet()));
+        return handBack(window.drain());
     }
 
     void forgetExpired() {
-        long nowMs = client.nowMs();
-        heldUntilMs.values().removeIf(untilMs -> untilMs <= nowMs);
+        window.forgetExpired(client.nowMs());
     }
 }

@@ -42,6 +42,7 @@ final class PopMember {
     private List<GatewaySubscription> declared = List.of();
     private CompletableFuture<?> subscribed = CompletableFuture.completedFuture(true);
     private boolean unregistered;
+    private int epoch;
     private int idleSeconds;
     private int stoppingSeconds;
 
@@ -51,8 +52,9 @@ final class PopMember {
         this.connection = connection;
         this.group = group;
         this.client = new PopClient(context.node(), connection);
-        this.settings = new PushSettings(context, connection, group);
-        this.leases = new PopLeases(client, group);
+        PopWindow window = new PopWindow();
+        this.settings = new PushSettings(context, connection, group, window);
+        this.leases = new PopLeases(client, group, window);
     }
 
     void usedBy(Exchange exchange) {
@@ -66,6 +68,11 @@ final class PopMember {
 
     PopLeases leases() {
         return leases;
+    }
+
+    /** Changes whenever its pops are cancelled. One that has waited across that must not subscribe with its former filter. */
+    int epoch() {
+        return epoch;
     }
 
     boolean isUnregistered() {
@@ -178,6 +185,7 @@ final class PopMember {
     }
 
     private void cancelPops() {
+        epoch++;
         consumers.values().forEach(LeaseConsumer::close);
     }
 

@@ -10,28 +10,32 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.GatewayConsumer.PopSupport;
 import io.raftmq.meta.model.GroupSettings;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
-/** The settings of a push consumer that POP depends on. Only its running info has them. Owned by the connection's event loop. */
+/** The settings and the load of a push consumer that POP depends on. Only its running info has them. Owned by the connection's event loop. */
 final class PushSettings {
     static final int DEFAULT_RETRIES = 16;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration FRESH = Duration.ofSeconds(5);
+    private static final Pattern UNFINISHED = Pattern.compile("\"waitAckCount\": ?(\\d{1,6})");
 
     private final GatewayContext context;
+    private final PopWindow window;
     private final ClientConnection connection;
     private final String group;
     private PopSupport support = PopSupport.POP_UNKNOWN;
     private OptionalInt maxRetries = OptionalInt.empty();
     private CompletableFuture<?> answer = CompletableFuture.completedFuture(true);
     private CompletableFuture<?> raising = CompletableFuture.completedFuture(true);
-    private long askedNanos = System.nanoTime() - FRESH_NANOS;
+    private long askedNanos = System.nanoTime() - FRESH.toNanos();
 
-    PushSettings(GatewayContext context, ClientConnection connection, String group) {
+    PushSettings(GatewayContext context, ClientConnection connection, String group, PopWindow window) {
+        this.window = window;
         this.context = context;
         this.connection = connection;
         this.group = group;
@@ -55,7 +59,11 @@ final class PushSettings {
 
     /** Asks the client, unless that was done a moment ago. Never fails. */
     CompletableFuture<?> refresh() {
-        if (answer.isDone() && System.nanoTime() - askedNanos >= FRESH_NANOS) {
+        return refresh(FRESH);
+    }
+
+    CompletableFuture<?> refresh(Duration maxAge) {
+        if (answer.isDone() && System.nanoTime() - askedNanos >= maxAge.toNanos()) {
             askedNanos = System.nanoTime();
             answer = RunningInfo.ask(connection, group, TIMEOUT)
                     .thenAccept(this::read)
@@ -66,7 +74,15 @@ final class PushSettings {
 
     /** A client that has no consumer of the group responds with an error, and so without properties. */
     private void read(Command response) {
+        window.recount(UNFINISHED
+                .matcher(new String(response.body(), StandardCharsets.UTF_8))
+                .results()
+                .mapToInt(count -> Integer.parseInt(count.group(1)))
+                .reduce(Integer::sum));
         JsonNode properties = JsonBody.field(response, "properties");
+        window.setPool(new PopWindow.Pool(
+                Math.max(1, properties.path("PROP_THREADPOOL_CORE_SIZE").asInt(PopWindow.Pool.DEFAULT.threads())),
+                Math.max(1, properties.path("consumeMessageBatchMaxSize").asInt())));
         if (properties.has("maxReconsumeTimes")) {
             int limit = properties.path("maxReconsumeTimes").asInt();
             maxRetries = OptionalInt.of(limit == -1 ? DEFAULT_RETRIES : limit);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.Listener;
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
 import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes.Gateway;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
@@ -24,8 +25,8 @@ import java.util.TreeMap;
  * partition twice, and still maps a key to the same one, since {@code (hash % 2n) % n == hash % n}.
  */
 public final class Routes {
-    public static final String BROKER = "raftmq";
-    public static final String SECOND_BROKER = "raftmq-2";
+    public static final String BROKER = TopicNames.BROKER;
+    public static final String SECOND_BROKER = TopicNames.SECOND_BROKER;
 
     private static final int MASTER = 0;
 
@@ -47,6 +48,13 @@ public final class Routes {
     /** The route that stands in for a topic yet to be created. Producers take each broker's queue count from its read queues. */
     ObjectNode autoCreateRoute(ClientConnection client) {
         return route(client, QueueCounts.of(Topics.AUTO_CREATE_QUEUES), Topics.AUTO_CREATE_QUEUES);
+    }
+
+    /** Whether these are counts that a route or a topic's configuration shows for {@link #SECOND_BROKER}. */
+    public static boolean isLayoutOfSecondBroker(QueueCounts queues) {
+        return (queues.read() == 0 && queues.write() >= 0)
+                || queues.equals(
+                        new QueueCounts(Topics.AUTO_CREATE_QUEUES, Topics.AUTO_CREATE_QUEUES, QueueCounts.WRITABLE));
     }
 
     private ObjectNode route(ClientConnection client, QueueCounts queues, int secondReadQueues) {

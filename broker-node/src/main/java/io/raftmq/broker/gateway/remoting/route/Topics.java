@@ -62,7 +62,7 @@ public final class Topics {
     }
 
     /**
-     * The topic for a send, created if need be: a group's own topics and the trace topic always, others if the cluster creates
+     * The topic for a send, created if need be: a group's own topics and system topics always, others if the cluster creates
      * topics automatically. The handler has checked that the user may send to it.
      */
     public CompletableFuture<Topic> findOrCreate(Exchange exchange, String clientName, int queues) {

@@ -145,7 +145,7 @@ final class SendHandler implements CommandHandler {
 
     private List<MessageRecord> records(Exchange exchange, SendHeader header, Topic topic, byte[] body, boolean half) {
         List<SentMessage> sent = header.batch()
-                ? SentMessage.readBatch(body)
+                ? BatchProperties.copy(header.properties(), SentMessage.readBatch(body))
                 : List.of(new SentMessage(header.flag(), body, header.properties()));
         var envelope = new MessageFields.Envelope(
                 header.bornMs(), exchange.connection().address(), header.reconsumeTimes(), half);

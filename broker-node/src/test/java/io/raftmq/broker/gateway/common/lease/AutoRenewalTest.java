@@ -2,9 +2,12 @@ package io.raftmq.broker.gateway.common.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.Lease;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -25,8 +28,22 @@ class AutoRenewalTest {
     private long nowMs;
     private long offset;
     private long released;
-    private final AutoRenewal renewal = new AutoRenewal((source, lease, ms) -> CompletableFuture.completedFuture(
-            deadlines.computeIfPresent(lease.getLeaseId(), (id, at) -> at > nowMs ? nowMs + ms : null) != null));
+    private final List<String> reports = new ArrayList<>();
+    private final AutoRenewal.Attempts attempts = new AutoRenewal.Attempts() {
+        @Override
+        public void begun(Source source, AckRun message, int invisibleMs) {
+            reports.add("begun " + message.getFirstOffset());
+        }
+
+        @Override
+        public void timedOut(Source source, AckRun message) {
+            reports.add("timed out " + message.getFirstOffset());
+        }
+    };
+    private final AutoRenewal renewal = new AutoRenewal(
+            (source, lease, ms) -> CompletableFuture.completedFuture(
+                    deadlines.computeIfPresent(lease.getLeaseId(), (id, at) -> at > nowMs ? nowMs + ms : null) != null),
+            attempts);
 
     @ParameterizedTest
     @CsvSource({"1, 99", "20, 7", "200, 30"})
@@ -72,10 +89,10 @@ class AutoRenewalTest {
     @ParameterizedTest
     @CsvSource({"0, true", "10, false"})
     void onlyEarlierMessagesOfAnotherConnectionPostponeTheTimeout(int secondsLater, boolean kept) {
-        AutoRenewal other = new AutoRenewal((source, lease, ms) -> CompletableFuture.completedFuture(true));
+        AutoRenewal other = new AutoRenewal((source, lease, ms) -> CompletableFuture.completedFuture(true), attempts);
         deliver(1);
         pass(secondsLater);
-        other.add(SOURCE, Lease.newBuilder().setCount(5).build(), false, messages -> {}, nowMs);
+        other.add(SOURCE, Lease.newBuilder().setCount(5).build(), List.of(), false, messages -> {}, nowMs);
         for (int second = 1; second <= 5 * 80; second++) {
             pass(1);
             other.tick(TIMEOUT_MS, nowMs);
@@ -108,7 +125,28 @@ class AutoRenewalTest {
         assertThat(renewal.room()).isGreaterThan(Pace.FIRST_WINDOW);
     }
 
-    private void deliver(int count) {
+    @Test
+    void messagesBehindAHungListenerLoseNoAttempt() {
+        deliver(3);
+        deliver(3);
+        finish(queue.remove());
+        pass(110);
+        deliver(2, 6L);
+        pass(110);
+        assertThat(reports).containsExactly("timed out 1");
+    }
+
+    @Test
+    void aCrashIsBlamedOnOneSuspectAtATime() {
+        deliver(2, 0L, 1L);
+        deliver(2, 3L);
+        assertThat(reports).containsExactly("begun 0");
+        finish(queue.remove());
+        finish(queue.remove());
+        assertThat(reports).containsExactly("begun 0", "begun 1", "begun 3");
+    }
+
+    private void deliver(int count, Long... suspects) {
         long id = offset;
         deadlines.put(id, nowMs + AutoRenewal.firstLeaseMs(TIMEOUT_MS));
         renewal.add(
@@ -118,6 +156,7 @@ class AutoRenewalTest {
                         .setCount(count)
                         .setLeaseId(id)
                         .build(),
+                List.of(suspects),
                 false,
                 messages -> released += messages,
                 nowMs);

@@ -21,8 +21,10 @@ class ReceiveTermsTest {
                 .setBatchSize(1)
                 .setAutoRenew(true);
 
-        assertThat(ReceiveTerms.of(request.build(), "t", "g", 8_000, 4).waitMs())
-                .isEqualTo(7_500);
+        assertThat(ReceiveTerms.of(request.build(), "t", "g", 9_000, 4).waitMs())
+                .isEqualTo(6_000);
+        assertThat(ReceiveTerms.of(request.build(), "t", "g", 18_000, 4).waitMs())
+                .isEqualTo(13_000);
         request.setLongPollingTimeout(ProtoTimes.duration(3_000));
         assertThat(ReceiveTerms.of(request.build(), "t", "g", 3_000, 4).waitMs())
                 .isEqualTo(2_500);
