@@ -132,6 +132,25 @@ class MessageSenderTest {
     }
 
     @Test
+    void aSendDoesNotWaitForAnotherTopic() throws Exception {
+        cluster.awaitPreferredLeader(cluster.createTopic("other", 1));
+        Topic other = cluster.node(1).api().image().topic("other").orElseThrow();
+        Send toOther = new Send(other, 0, List.of(plain("other")), null, null, "");
+        CompletableFuture.allOf(send(plain("first")), sender.send(toOther)).join();
+        int before = batches.get();
+
+        CompletableFuture<Object> release = holdNextBatch();
+        CompletableFuture<?> both = CompletableFuture.allOf(send(plain("second")), sender.send(toOther));
+        // One task queues a send, and the next starts its batch.
+        loops.settle();
+        loops.settle();
+
+        assertThat(batches).hasValue(before + 2);
+        release.complete(null);
+        both.join();
+    }
+
+    @Test
     void onlyAPartitionsFirstElectionIsAwaitedBeyondTheClientsDefaultTimeout() throws Exception {
         staleImage = beforeTopic;
         assertThat(outlastsElection(3_100)).isTrue();
