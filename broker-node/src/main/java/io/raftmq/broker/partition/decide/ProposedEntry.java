@@ -22,7 +22,6 @@ public final class ProposedEntry {
     private long endOffset;
     private long endHeldId;
     private int size;
-    private int records;
     private boolean told;
 
     ProposedEntry(Pipeline owner, long ordinal, EntryBuilder builder) {
@@ -97,11 +96,6 @@ public final class ProposedEntry {
         return endHeldId;
     }
 
-    /** The number of its records so far, which is about the number of requests that it serves. */
-    public int records() {
-        return builder == null ? records : builder.records();
-    }
-
     /** Whether decisions may still join it. */
     public boolean isOpen() {
         return builder != null;
@@ -120,7 +114,6 @@ public final class ProposedEntry {
     void close() {
         EntryBuilder open = builder();
         size = open.size();
-        records = open.records();
         payload = open.build();
         builder = null;
     }

@@ -34,10 +34,6 @@ public final class EntryBuilder {
         return groupTimeMs;
     }
 
-    public int records() {
-        return records;
-    }
-
     public int size() {
         return entry.size();
     }

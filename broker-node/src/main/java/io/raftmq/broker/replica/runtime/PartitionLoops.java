@@ -15,7 +15,6 @@ public final class PartitionLoops implements AutoCloseable {
 
     private final EventLoops loops;
     private final LoopPlacement<EventExecutor> placement;
-    private final ProposalRounds rounds = new ProposalRounds();
     /** Takes one task of each partition at most, which does nothing else meanwhile. */
     private final ThreadPoolExecutor waiting;
     /** Apart from these: a node whose disk is full must be able to hand its partitions over. */
@@ -43,10 +42,6 @@ public final class PartitionLoops implements AutoCloseable {
 
     LoopPlacement<EventExecutor> placement() {
         return placement;
-    }
-
-    ProposalRounds rounds() {
-        return rounds;
     }
 
     /** For what a loop must not do itself, since it may take long. */

@@ -213,13 +213,7 @@ final class PartitionReplica {
 
     private void serve(long term, RaftGroup in) {
         resuming = 0;
-        ProposalPump pump = new ProposalPump(
-                machine.startLeading(term),
-                in,
-                this::proposalFailed,
-                services.loops().rounds(),
-                loop,
-                mailbox::submit);
+        ProposalPump pump = new ProposalPump(machine.startLeading(term), in, this::proposalFailed);
         lastPump = pump;
         long idleMs = TimeUnit.NANOSECONDS.toMillis(services.monotonicNanos().getAsLong() - appliedNanos);
         LeaderTime time = new LeaderTime(in, pump.leader().time(), machine.groupTimeMs(), idleMs, services, status);
