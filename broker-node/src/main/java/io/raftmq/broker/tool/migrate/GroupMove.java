@@ -128,7 +128,8 @@ final class GroupMove {
                 SystemTopic.RETRY.matches(topic) || offsets.of(group, topic).isEmpty());
         if (topics.isEmpty()) {
             throw new MigrationException(
-                    "it has no offsets at the source. A broadcast or unused group needs only the new address");
+                    "it has no offsets at the source. A broadcast or unused group needs only the new address."
+                            + " If the source's master has changed, the offsets may be only on the former one");
         }
         return topics;
     }
