@@ -487,12 +487,13 @@ class ClassicDeliveryTest {
     @Test
     void oneIdTwiceInAGroupIsReportedWhileItLasts() throws Exception {
         connect(1, "twin", "twins", TOPIC).join();
-        connect(2, "twin", "twins", TOPIC).join();
+        ClassicMember first = connect(2, "twin", "twins", TOPIC).join();
         assertThat(client.admin().groupRefusals("twins"))
                 .as("one process on two nodes")
                 .isEmpty();
 
         ClassicMember second = connect(2, "twin", "twins", TOPIC).join();
+        first.join();
         Nodes.await(
                 "the report",
                 () -> client.admin().groupRefusals("twins").stream()
