@@ -17,12 +17,12 @@ public final class AppendCounters {
         }
     }
 
-    /** Includes entries that were sent again. */
     /** One request counts once, however many groups it covers. */
     void countCommitBatch() {
         heartbeats.increment();
     }
 
+    /** Includes entries that were sent again. */
     public long entries() {
         return entries.sum();
     }
