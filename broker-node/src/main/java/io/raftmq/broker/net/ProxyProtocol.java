@@ -169,6 +169,7 @@ public final class ProxyProtocol {
                 refuse(ctx, "its PROXY protocol header is incomplete");
             } else {
                 withoutHeader(ctx);
+                ctx.pipeline().fireChannelReadComplete(); // flushes wait for the end of a read
             }
         }
 

@@ -66,6 +66,20 @@ class ProxyProtocolTest {
     }
 
     @Test
+    void bytesThatPassAfterTheTimeoutDoNotHoldBackTheResponse() throws Exception {
+        EmbeddedChannel channel = connect("10.0.1.9");
+        channel.pipeline().addLast(new BatchedFlush());
+        assertThat(pass(channel, "PRO")).isEmpty();
+        channel.advanceTimeBy(ProxyProtocol.HEADER_SECONDS, TimeUnit.SECONDS);
+        channel.runPendingTasks();
+
+        var unused = channel.writeAndFlush("refusal");
+        channel.runPendingTasks();
+        assertThat(channel.outboundMessages()).containsExactly("refusal");
+        channel.finishAndReleaseAll();
+    }
+
+    @Test
     void oneHeaderIsReadHoweverItIsSplit() throws Exception {
         Map<String, String> clients = Map.ofEntries(
                 Map.entry(V1, "192.0.2.7:4000"),
