@@ -28,7 +28,11 @@ final class UnstoredCommits {
     /** By then the leader has stored the commit by itself. */
     private static final Duration KEEP = Duration.ofSeconds(5);
 
+    /** Queries share the peer links with forwarded sends, which a full link refuses. A group can have thousands of queues. */
+    private static final int MAX_QUERIES = 256;
+
     private final GatewayContext context;
+    private final CallWindow queries;
     private final EventLoop loop;
     private final Map<String, Map<Queue, Commit>> byGroup = new HashMap<>();
 
@@ -44,6 +48,7 @@ final class UnstoredCommits {
     UnstoredCommits(GatewayContext context) {
         this.context = context;
         this.loop = context.node().loops().next();
+        this.queries = new CallWindow(loop, MAX_QUERIES, KEEP, System::nanoTime);
         context.every(KEEP, loop, this::evict);
     }
 
@@ -77,8 +82,9 @@ final class UnstoredCommits {
                 .setTopicUid(topicUid)
                 .setPartition(partition)
                 .build();
-        return context.node()
-                .callAsNode(loop, Request.of(ApiKey.CLASSIC_QUEUE, query).withTimeout(PullPositions.TIMEOUT))
+        return queries.submit(() -> context.node()
+                        .callAsNode(
+                                loop, Request.of(ApiKey.CLASSIC_QUEUE, query).withTimeout(PullPositions.TIMEOUT)))
                 .handle((response, thrown) -> {
                     if (thrown != null) {
                         LOG.debug(
