@@ -12,13 +12,13 @@ import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.StartFrom;
-import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.DeleteGroupRequest;
 import io.raftmq.client.wire.proto.FetchOffsetRequest;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.Subscription;
+import io.raftmq.client.wire.proto.TransferLeaderRequest;
 import io.raftmq.store.GroupId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -228,7 +228,14 @@ class ClassicGroupsTest {
             assertThat(member.committed()).isZero();
             defer(member, "moving", 1);
 
-            client.admin().transferLeader(new TopicPartition(TOPIC, 0), next);
+            // The request is refused if the leader balance has begun the same transfer.
+            cluster.askUntilDecided(
+                    ApiKey.TRANSFER_LEADER,
+                    TransferLeaderRequest.newBuilder()
+                            .setTopic(TOPIC)
+                            .setNodeId(next)
+                            .build());
+            Nodes.await("the handover", () -> cluster.leaderOf(uid) == next);
 
             assertThat(member.committed()).isEqualTo(1);
         }
