@@ -202,6 +202,17 @@ class PopProtocolTest {
         assertThat(offsets).containsExactlyInAnyOrder(0L, 1L);
     }
 
+    /** With a limit of 0, Java's client throws instead of reporting the failure of a young message. */
+    @Test
+    void aLastAttemptThatFailsSilentlyIsNotRepeated() throws Exception {
+        ClassicMember member = connect(name);
+        member.runningInfo =
+                "{'mqPopTable':{{}:{'waitAckCount':0}},'properties':{'clientRebalance':'false','maxReconsumeTimes':'0'}}";
+        heartbeat(member, "*");
+        next(member, "invisibleTime", "10000");
+        awaitDeadLetterWithoutDelivery(member, "pollTime", "500");
+    }
+
     @Test
     void anOldMessageStaysBelowALimitOfZero() throws Exception {
         long inFiveHours = System.currentTimeMillis() + 5 * 3_600_000;

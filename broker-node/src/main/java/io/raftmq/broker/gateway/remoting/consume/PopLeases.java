@@ -7,13 +7,17 @@ import io.raftmq.broker.gateway.common.lease.Source;
 import io.raftmq.broker.gateway.remoting.codec.PopReceipt;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Settles popped messages, and remembers those that a push consumer holds. It drops what it has prefetched when it shuts down, and
  * the other members should not have to wait for that. Owned by the connection's event loop.
  */
 final class PopLeases {
+    /** Keeps the lease of a last attempt until the node has noticed its expiry. */
+    private static final int EXPIRY_GRACE_MS = 5_000;
 
     private final PopClient client;
     private final LeaseCalls calls;
@@ -60,6 +64,24 @@ final class PopLeases {
         }
     }
 
+    /**
+     * Java's client sends nothing for some failures, such as that of a young message with a retry limit of 0. Its count tells those
+     * from messages that still wait. If it gives none, the next call asks again.
+     */
+    void checkUnanswered(Supplier<CompletableFuture<OptionalInt>> askUnfinished) {
+        List<PopReceipt> unanswered = window.unanswered(client.nowMs());
+        if (!unanswered.isEmpty()) {
+            var unused = askUnfinished.get().thenAccept(count -> count.ifPresent(known -> confirm(unanswered, known)));
+        }
+    }
+
+    private void confirm(List<PopReceipt> unanswered, int unfinished) {
+        window.confirm(unanswered, unfinished, client.nowMs(), (receipt, leftMs) -> {
+            var unused = settle(receipt, LeaseCalls.Kind.RENEW, leftMs + EXPIRY_GRACE_MS, "");
+        });
+        reportBegun();
+    }
+
     /** If a report fails, the suspect gets one more delivery. */
     private void reportBegun() {
         window.takeBegun(client.nowMs(), (receipt, leftMs) -> {
@@ -94,6 +116,8 @@ final class PopLeases {
     }
 
     void forgetExpired() {
-        window.forgetExpired(client.nowMs());
+        for (PopReceipt failed : window.forgetExpired(client.nowMs())) {
+            var unused = settle(failed, LeaseCalls.Kind.DEAD_LETTER, 0, PopDelivery.EXHAUSTED);
+        }
     }
 }

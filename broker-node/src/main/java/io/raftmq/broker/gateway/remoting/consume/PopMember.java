@@ -158,6 +158,7 @@ final class PopMember {
     /** Called once a second. Returns false once it is no longer needed. */
     boolean tick() {
         leases.forgetExpired();
+        leases.checkUnanswered(settings::askUnfinished);
         if (consumers.isEmpty() || groups.admitsPops(group)) {
             stoppingSeconds = 0;
             var unused = join();

@@ -2,9 +2,11 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import io.raftmq.broker.gateway.remoting.codec.PopReceipt;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -14,6 +16,12 @@ import java.util.function.ObjIntConsumer;
 final class PopWindow {
     /** Also bounds what the node remembers for a consumer. */
     private static final int MAX_HELD = 4_096;
+
+    /** By then the client has queued a delivery, and has answered most. */
+    private static final int ANSWER_MS = 2_000;
+
+    /** A client's count stays too high after it fails to report a batch. One that has held nothing this long gets a message anyway. */
+    private static final int PROBE_MS = 60_000;
 
     /** @param position in the client's queue at its delivery, from 1 */
     private record Held(long deliveredMs, int invisibleMs, int position) {
@@ -36,6 +44,11 @@ final class PopWindow {
     /** For each waiting suspect, the number of outcomes after which a thread has taken it. */
     private final Map<PopReceipt, Long> suspects = new HashMap<>();
 
+    /** The held messages whose last attempt has reached the listener. */
+    private final Set<PopReceipt> lastAttempts = new HashSet<>();
+
+    private long lastHeldMs;
+    private boolean probing;
     private Pool pool = Pool.DEFAULT;
     private int limit;
     private long outcomes;
@@ -47,9 +60,9 @@ final class PopWindow {
         pool = reported;
     }
 
-    /** How many more messages the consumer may get; 0 or less if none. */
+    /** How many more messages the consumer may get. */
     int room() {
-        return Math.max(limit, pool.capacity()) - unfinished;
+        return Math.max(probing ? 1 : 0, Math.max(limit, pool.capacity()) - unfinished);
     }
 
     /** @param suspectOffsets the messages whose leases have expired repeatedly */
@@ -63,19 +76,23 @@ final class PopWindow {
             }
         }
         unfinished += receipts.size();
+        lastHeldMs = nowMs;
+        probing = false;
     }
 
     /** The listener has returned, with any result. */
     void finished(PopReceipt receipt, long nowMs) {
         Held message = held.remove(receipt);
         suspects.remove(receipt);
+        lastAttempts.remove(receipt);
         if (message != null) {
             outcomes++;
             unfinished = Math.max(0, unfinished - 1);
             long inHalfTheTime = (long) Math.max(message.position, pool.threads())
                     * message.invisibleMs
                     / (2 * Math.max(1, nowMs - message.deliveredMs));
-            limit = (int) Math.min(inHalfTheTime, Math.min(MAX_HELD, Math.max(limit, pool.capacity()) + 1));
+            int grown = Math.max(Math.max(limit, pool.capacity()) + 1, message.position);
+            limit = (int) Math.min(inHalfTheTime, Math.min(MAX_HELD, grown));
         }
     }
 
@@ -99,16 +116,59 @@ final class PopWindow {
         unfinished = reported.orElse(held.size());
     }
 
-    void forgetExpired(long nowMs) {
+    /** The suspects and last attempts that have had no outcome for a while, and are not known to have reached the listener. */
+    List<PopReceipt> unanswered(long nowMs) {
+        return held.entrySet().stream()
+                .filter(each -> nowMs - each.getValue().deliveredMs >= ANSWER_MS)
+                .map(Map.Entry::getKey)
+                .filter(receipt -> suspects.containsKey(receipt)
+                        || (receipt.kind() == PopReceipt.Kind.LAST && !lastAttempts.contains(receipt)))
+                .toList();
+    }
+
+    /**
+     * If no message waits for a thread, all that were {@link #unanswered} before the client counted have reached the listener.
+     *
+     * @param lastAttempt takes those that are not suspects, with the rest of their invisible time
+     */
+    void confirm(List<PopReceipt> unanswered, int reported, long nowMs, ObjIntConsumer<PopReceipt> lastAttempt) {
+        if (reported > pool.threads()) {
+            return;
+        }
+        for (PopReceipt receipt : unanswered) {
+            Held message = held.get(receipt);
+            if (message == null || message.leftMs(nowMs) < ANSWER_MS / 2) {
+                continue; // the client may have dropped it as expired
+            }
+            if (suspects.containsKey(receipt)) {
+                suspects.put(receipt, outcomes);
+            } else if (receipt.kind() == PopReceipt.Kind.LAST && lastAttempts.add(receipt)) {
+                lastAttempt.accept(receipt, (int) message.leftMs(nowMs));
+            }
+        }
+    }
+
+    /** Returns the expired messages whose last attempt had reached the listener. */
+    List<PopReceipt> forgetExpired(long nowMs) {
+        if (!held.isEmpty()) {
+            lastHeldMs = nowMs;
+        }
+        probing = nowMs - lastHeldMs >= PROBE_MS;
         if (held.values().removeIf(message -> message.leftMs(nowMs) <= 0)) {
             limit = 0;
         }
+        List<PopReceipt> failed = lastAttempts.stream()
+                .filter(receipt -> !held.containsKey(receipt))
+                .toList();
+        failed.forEach(lastAttempts::remove);
+        return failed;
     }
 
     /** Forgets and returns what the consumer holds. */
     List<PopReceipt> drain() {
         List<PopReceipt> all = List.copyOf(held.keySet());
         held.clear();
+        lastAttempts.clear();
         unfinished = 0;
         return all;
     }

@@ -72,13 +72,24 @@ final class PushSettings {
         return answer;
     }
 
-    /** A client that has no consumer of the group responds with an error, and so without properties. */
-    private void read(Command response) {
-        window.recount(UNFINISHED
+    /** The client's current count of unfinished messages. Empty also if the size of its pool is not known. */
+    CompletableFuture<OptionalInt> askUnfinished() {
+        return RunningInfo.ask(connection, group)
+                .handle((response, thrown) ->
+                        thrown == null && maxRetries.isPresent() ? unfinished(response) : OptionalInt.empty());
+    }
+
+    private static OptionalInt unfinished(Command response) {
+        return UNFINISHED
                 .matcher(new String(response.body(), StandardCharsets.UTF_8))
                 .results()
                 .mapToInt(count -> Integer.parseInt(count.group(1)))
-                .reduce(Integer::sum));
+                .reduce(Integer::sum);
+    }
+
+    /** A client that has no consumer of the group responds with an error, and so without properties. */
+    private void read(Command response) {
+        window.recount(unfinished(response));
         JsonNode properties = JsonBody.field(response, "properties");
         window.setPool(new PopWindow.Pool(
                 Math.max(1, properties.path("PROP_THREADPOOL_CORE_SIZE").asInt(PopWindow.Pool.DEFAULT.threads())),

@@ -52,6 +52,37 @@ class PopWindowTest {
                 .isEmpty();
     }
 
+    @Test
+    void aConsumerWhoseCountHasLeakedRecovers() {
+        window.delivered(List.of(receipt(0)), List.of(), INVISIBLE_MS, 0);
+        window.recount(OptionalInt.of(50));
+        window.forgetExpired(INVISIBLE_MS);
+        assertThat(window.room()).isNotPositive();
+
+        window.forgetExpired(100_000);
+        assertThat(window.room()).isOne();
+        window.delivered(List.of(receipt(1)), List.of(), INVISIBLE_MS, 100_000);
+        assertThat(window.room()).isNotPositive();
+        window.finished(receipt(1), 100_100);
+        assertThat(window.room()).isPositive();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3000, true", "2, 3000, false", "0, 500, false", "0, 9900, false"})
+    void anUnansweredMessageIsChargedOnlyIfItCannotHaveWaited(int reported, long nowMs, boolean charged) {
+        PopReceipt last = new PopReceipt(PopReceipt.Kind.LAST, 1, 0, 2, 1);
+        window.setPool(new PopWindow.Pool(1, 1));
+        window.delivered(List.of(receipt(0), receipt(1), last), List.of(1L), INVISIBLE_MS, 0);
+
+        List<PopReceipt> renewed = new ArrayList<>();
+        window.confirm(window.unanswered(nowMs), reported, nowMs, (receipt, leftMs) -> renewed.add(receipt));
+
+        assertThat(begun(nowMs)).isEqualTo(charged ? List.of(1L) : List.of());
+        assertThat(window.forgetExpired(INVISIBLE_MS))
+                .isEqualTo(renewed)
+                .isEqualTo(charged ? List.of(last) : List.of());
+    }
+
     private List<Long> begun(long nowMs) {
         List<Long> offsets = new ArrayList<>();
         window.takeBegun(nowMs, (receipt, leftMs) -> offsets.add(receipt.offset()));
