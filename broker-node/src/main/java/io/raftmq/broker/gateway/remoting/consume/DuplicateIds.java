@@ -31,7 +31,9 @@ final class DuplicateIds {
     /** After each heartbeat. A client may replace a connection without closing it, so only a heartbeat on the older one shows a second process. */
     void check(String id, GatewayConsumer consumer, ClientConnection sender) {
         List<Registration> processes = context.relay().processes(consumer.getGroup(), id).stream()
-                .sorted(Comparator.comparingLong(each -> each.client().getSinceMs()))
+                .sorted(Comparator.comparingLong(
+                                (Registration each) -> each.client().getSinceMs())
+                        .thenComparingLong(each -> each.client().getConnection()))
                 .dropWhile(each -> each.client().getConnection() != sender.number()
                         || !each.client().getAddress().equals(sender.address()))
                 .toList();
