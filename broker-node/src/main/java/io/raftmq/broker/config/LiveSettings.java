@@ -3,6 +3,7 @@ package io.raftmq.broker.config;
 import io.raftmq.client.wire.proto.ConfigEntry;
 import io.raftmq.client.wire.proto.ConfigOverride;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +48,11 @@ public final class LiveSettings {
             lastDefaults = known;
         }
         return known;
+    }
+
+    /** Whether {@code rocketmq.namespaces} is on, and the feature level allows it. */
+    public boolean separatesNamespaces(MetadataImage image) {
+        return current.separatesNamespaces() && image.featureLevel() >= FeatureLevel.NAMESPACES;
     }
 
     /** Notes the sizes with which the node runs, for the settings in which 0 means "derive it". */

@@ -55,6 +55,7 @@ public final class Checks {
         TimeChecks.run(checks.reports, checks.findings);
         LimitChecks.run(checks.reports, checks.findings);
         checks.checkVersions();
+        checks.checkNamespaces();
         DefaultsChecks.run(checks.reports, checks.findings);
         int partitions = metadata.getTopicsList().stream()
                 .mapToInt(TopicInfo::getPartitionsCount)
@@ -160,6 +161,21 @@ public final class Checks {
                     degraded
                             ? "Bring the missing nodes back before you stop another one."
                             : "Run at least three nodes in production." + see("deploy"));
+        }
+    }
+
+    private void checkNamespaces() {
+        List<Integer> separating = reports.stream()
+                .filter(NodeReport::getSeparatesNamespaces)
+                .map(NodeReport::getNodeId)
+                .toList();
+        if (!separating.isEmpty() && separating.size() < reports.size()) {
+            findings.add(
+                    CRITICAL,
+                    "namespaces",
+                    "rocketmq.namespaces is on only on nodes " + separating
+                            + ", so a client with a namespace reaches different topics through the others",
+                    "Set it for all nodes with raftmq config set rocketmq.namespaces=true.");
         }
     }
 

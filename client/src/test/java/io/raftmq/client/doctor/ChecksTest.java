@@ -67,6 +67,14 @@ class ChecksTest {
     }
 
     @Test
+    void nodesMustAgreeOnNamespaces() {
+        assertThat(with(r -> r.setSeparatesNamespaces(true))).containsExactly("CRITICAL namespaces");
+        nodes.replaceAll((id, facts) ->
+                NodeFacts.of(report(id).setSeparatesNamespaces(true).build()));
+        assertThat(found()).isEmpty();
+    }
+
+    @Test
     void eachHostCheckHasItsThreshold() {
         assertThat(found()).isEmpty();
         assertThat(with(r -> r.setDiskUsedPercent(80))).containsExactly("WARNING disk-space");

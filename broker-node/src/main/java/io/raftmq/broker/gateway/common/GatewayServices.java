@@ -16,7 +16,6 @@ import io.raftmq.broker.metrics.HiddenRefusals;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.client.wire.scram.ClusterKey;
-import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.store.EventLoops;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +60,7 @@ public record GatewayServices(
 
     /** Whether {@code rocketmq.namespaces} is in force. */
     public boolean separatesNamespaces() {
-        return settings.current().separatesNamespaces() && api.image().featureLevel() >= FeatureLevel.NAMESPACES;
+        return settings.separatesNamespaces(api.image());
     }
 
     public ReleaseDefaults defaults() {

@@ -73,6 +73,7 @@ final class NodeReporter {
         report.setDefaultsRelease(defaults.release().version())
                 .setNewestRelease(Release.CURRENT.version())
                 .addAllDefaultChanges(defaults.pendingChanges());
+        report.setSeparatesNamespaces(node.settings().separatesNamespaces(image));
         Runtime jvm = Runtime.getRuntime();
         report.setNodeId(node.config().nodeId())
                 .setVersion(Build.CURRENT.version())
