@@ -156,7 +156,8 @@ public record MetadataImage(
     }
 
     public Optional<Topic> topic(String name) {
-        return Optional.ofNullable(topicUids.get(name)).map(topics::get);
+        Long uid = topicUids.get(name);
+        return Optional.ofNullable(uid == null ? null : topics.get(uid));
     }
 
     public Optional<Topic> topic(long uid) {
@@ -197,7 +198,7 @@ public record MetadataImage(
 
     /** Whether a consumer gets nothing, because its group is paused or the topic is not readable. Neither needs to exist. */
     public boolean isPaused(long topicUid, String group) {
-        Topic topic = topic(topicUid).orElse(null);
+        Topic topic = topics.get(topicUid);
         return (topic != null && topic.config().attributes().readDisabled())
                 || settingsOf(group).attributes().paused();
     }

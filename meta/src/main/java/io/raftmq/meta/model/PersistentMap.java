@@ -5,6 +5,7 @@ import java.util.AbstractSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +18,19 @@ import org.jspecify.annotations.Nullable;
  * leave this one as it is. That is what makes an image of the whole cluster cheap to keep while the next one is made.
  * It is an AVL tree; iteration is in key order, so everything computed from it is the same on every node.
  *
- * @param <K> keys, by their natural order
+ * @param <K> keys, by their natural order, which must be consistent with equals
  * @param <V> values
  */
 public final class PersistentMap<K extends Comparable<? super K>, V> extends AbstractMap<K, V> {
+    private static final int MIN_INDEXED_SIZE = 8;
+
     private final @Nullable Tree<K, V> root;
+
+    /** A hash index, built once this map has had more lookups than entries, so that short-lived versions do not pay for one. */
+    private volatile @Nullable HashMap<K, V> index;
+
+    /** Not synchronized: a lost count only delays the index. */
+    private int lookups;
 
     private PersistentMap(@Nullable Tree<K, V> root) {
         this.root = root;
@@ -44,6 +53,14 @@ public final class PersistentMap<K extends Comparable<? super K>, V> extends Abs
 
     @Override
     public @Nullable V get(@Nullable Object key) {
+        HashMap<K, V> hashed = index;
+        if (hashed != null) {
+            return hashed.get(key);
+        }
+        if (size() >= MIN_INDEXED_SIZE && ++lookups > size()) {
+            lookups = 0;
+            index = new HashMap<>(this);
+        }
         @SuppressWarnings("unchecked") // a foreign type fails in compareTo, as in TreeMap
         K wanted = (K) key;
         Tree<K, V> found = subtree(wanted);

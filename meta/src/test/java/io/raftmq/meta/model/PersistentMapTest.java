@@ -36,6 +36,11 @@ class PersistentMapTest {
         }
         past.add(Map.entry(map, model));
         for (var snapshot : past) {
+            // Enough lookups to use the tree first, and then the index.
+            for (int i = 0; i < 800; i++) {
+                assertThat(snapshot.getKey().get(i % 400))
+                        .isEqualTo(snapshot.getValue().get(i % 400));
+            }
             assertThat(snapshot.getKey()).isEqualTo(snapshot.getValue());
             assertThat(List.copyOf(snapshot.getKey().keySet()))
                     .isEqualTo(List.copyOf(snapshot.getValue().keySet()));
