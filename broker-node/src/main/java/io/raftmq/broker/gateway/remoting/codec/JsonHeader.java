@@ -1,12 +1,11 @@
 package io.raftmq.broker.gateway.remoting.codec;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.raftmq.client.wire.MalformedException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -15,6 +14,12 @@ final class JsonHeader {
     private JsonHeader() {}
 
     static Command read(byte[] header) {
+        Command usual = CompactJsonReader.read(header);
+        return usual != null ? usual : parse(header);
+    }
+
+    /** The general parser. */
+    static Command parse(byte[] header) {
         try (JsonParser json = JsonBody.FACTORY.createParser(header)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw new MalformedException("the header is not a JSON object");
@@ -71,28 +76,34 @@ final class JsonHeader {
     }
 
     static byte[] write(Command command) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        try (JsonGenerator json = JsonBody.FACTORY.createGenerator(bytes)) {
-            json.writeStartObject();
-            json.writeNumberField("code", command.code());
-            // Clients read the fields of a response without checking that they are present.
-            json.writeObjectFieldStart("extFields");
-            for (Map.Entry<String, String> field : command.fields().entrySet()) {
-                json.writeStringField(field.getKey(), field.getValue());
-            }
-            json.writeEndObject();
-            json.writeNumberField("flag", command.flag());
-            json.writeStringField("language", command.language());
-            json.writeNumberField("opaque", command.opaque());
-            if (command.remark() != null) {
-                json.writeStringField("remark", command.remark());
-            }
-            json.writeStringField("serializeTypeCurrentRPC", "JSON");
-            json.writeNumberField("version", command.version());
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        StringBuilder json = new StringBuilder(320).append("{\"code\":").append(command.code());
+        // Clients read the fields of a response without checking that they are present.
+        json.append(",\"extFields\":{");
+        String separator = "";
+        for (Map.Entry<String, String> field : command.fields().entrySet()) {
+            quote(json.append(separator), field.getKey());
+            quote(json.append(':'), field.getValue());
+            separator = ",";
         }
-        return bytes.toByteArray();
+        json.append("},\"flag\":").append(command.flag());
+        quote(json.append(",\"language\":"), command.language());
+        json.append(",\"opaque\":").append(command.opaque());
+        if (command.remark() != null) {
+            quote(json.append(",\"remark\":"), command.remark());
+        }
+        json.append(",\"serializeTypeCurrentRPC\":\"JSON\",\"version\":").append(command.version());
+        return json.append('}').toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Jackson writes only the strings that may need escapes, because a generator is costly to create. */
+    private static void quote(StringBuilder json, String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c < ' ' || c > '~' || c == '"' || c == '\\') {
+                json.append(new String(JsonBody.write(new TextNode(text)), StandardCharsets.UTF_8));
+                return;
+            }
+        }
+        json.append('"').append(text).append('"');
     }
 }
