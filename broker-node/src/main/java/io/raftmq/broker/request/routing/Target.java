@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.raftmq.broker.api.Request;
+import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.store.GroupId;
@@ -41,6 +42,9 @@ record Target(long topicUid, int partition, int waitMs) {
         }
         if (header instanceof FetchRequest fetch) {
             return new Target(fetch.getTopicUid(), fetch.getPartition(), Math.max(0, fetch.getMaxWaitMs()));
+        }
+        if (header instanceof ClassicQueueRequest queue) {
+            return new Target(queue.getTopicUid(), queue.getPartition(), 0);
         }
         Fields fields = FIELDS.computeIfAbsent(header.getDescriptorForType(), Fields::of);
         int waitMs = Math.max(0, number(header, fields.waitMs()).intValue());

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Caches {@link Subscriptions#filter} for each connection, group and topic, until one of its inputs changes. */
 final class ResolvedFilters {
+    /** A longer expression in a pull is not cached, which bounds the memory. */
+    private static final int MAX_SENT_CHARS = 128;
+
     private final Subscriptions subscriptions;
     private final ConnectionMemory<Key, Resolved> resolved = new ConnectionMemory<>();
 
@@ -16,15 +19,16 @@ final class ResolvedFilters {
             long changes,
             GatewayConsumer consumer,
             @Nullable ConsumerGroup registered,
+            @Nullable Selector sent,
             PullFilter filter) {}
 
     ResolvedFilters(Subscriptions subscriptions) {
         this.subscriptions = subscriptions;
     }
 
-    @SuppressWarnings("ReferenceEquality") // both are immutable, and equals would compare all subscriptions
+    @SuppressWarnings("ReferenceEquality") // all are immutable, and equals would compare all subscriptions
     PullFilter of(Pull pull, @Nullable Member member, @Nullable Selector sent) {
-        if (member == null || sent != null) {
+        if (member == null || (sent != null && sent.toString().length() > MAX_SENT_CHARS)) {
             return subscriptions.filter(pull.group(), pull.topic(), member, sent);
         }
         long changes = subscriptions.changes();
@@ -34,9 +38,10 @@ final class ResolvedFilters {
         if (known == null
                 || known.changes() != changes
                 || known.consumer() != member.consumer()
-                || known.registered() != registered) {
-            PullFilter filter = subscriptions.filter(pull.group(), pull.topic(), member, null);
-            known = new Resolved(changes, member.consumer(), registered, filter);
+                || known.registered() != registered
+                || known.sent() != sent) {
+            PullFilter filter = subscriptions.filter(pull.group(), pull.topic(), member, sent);
+            known = new Resolved(changes, member.consumer(), registered, sent, filter);
             resolved.put(pull.connection(), key, known);
         }
         return known.filter();
