@@ -100,6 +100,9 @@ public final class GroupView implements GroupLog {
 
     private void append(List<LogRecord> records, boolean sync, Urgency urgency) {
         checkWritable();
+        if (records.isEmpty()) {
+            return;
+        }
         checkRecords(records);
         List<LogRecord> piece = new ArrayList<>();
         long bytes = 0;

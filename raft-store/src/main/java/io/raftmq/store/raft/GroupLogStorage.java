@@ -143,7 +143,7 @@ final class GroupLogStorage implements LogStorage {
             // Also with flush=async: replicas are erased on the strength of a committed configuration.
             boolean sync = noteConfigurations(entries) || group.syncBeforeAck();
             // Before they are in the log, which is asked first: whoever is told that they are finds them here.
-            entries.forEach(recent::appending);
+            rememberUnwritten(entries);
             tail.appended(entries);
             append(entries, sync);
             group.logAdvanced(entries.get(entries.size() - 1));
@@ -171,13 +171,23 @@ final class GroupLogStorage implements LogStorage {
             refused.run();
         };
         try {
-            entries.forEach(recent::appending);
+            rememberUnwritten(entries);
             if (sharedWriteFailure != null
                     || !batch.add(log, recordsAfter(log.lastIndex(), entries), group.syncBeforeAck(), failed)) {
                 refused.run();
             }
         } catch (RuntimeException e) {
             failed.accept(e);
+        }
+    }
+
+    /** Entries that a shared write has put into the log were remembered then. */
+    private void rememberUnwritten(List<LogEntry> entries) {
+        long written = log.lastIndex();
+        for (LogEntry entry : entries) {
+            if (entry.getId().getIndex() > written) {
+                recent.appending(entry);
+            }
         }
     }
 

@@ -19,11 +19,7 @@ final class RecentEntries {
 
     /** The log may have it from now on; until then it is not to be asked for. */
     void appending(LogEntry entry) {
-        int slot = slot(entry.getId().getIndex());
-        WeakReference<LogEntry> kept = byIndex.get(slot);
-        if (kept == null || !kept.refersTo(entry)) {
-            byIndex.set(slot, new WeakReference<>(entry));
-        }
+        byIndex.set(slot(entry.getId().getIndex()), new WeakReference<>(entry));
     }
 
     @Nullable

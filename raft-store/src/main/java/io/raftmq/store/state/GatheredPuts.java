@@ -3,6 +3,7 @@ package io.raftmq.store.state;
 import io.raftmq.store.StateReader;
 import io.raftmq.store.StateWriter;
 import java.util.Arrays;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,14 +11,16 @@ import org.jspecify.annotations.Nullable;
  * keys again, and add one or two; gathered, they cost one write, and each key once. Immutable.
  */
 final class GatheredPuts implements StateReader {
-    /** The heap that each group may use. */
-    private static final int MOST_BYTES = 8 << 10;
     /** What a put takes of the heap beside its key and value, roughly. */
     private static final int BYTES_A_PUT = 64;
 
     /** @param value null for a deletion */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and never handed out
-    private record Put(byte[] key, byte @Nullable [] value) {
+    record Put(byte[] key, byte @Nullable [] value) {
+        int bytes() {
+            return sizeOf(key, value);
+        }
+
         /** Returns whether the visitor wants more. */
         boolean showTo(Visitor visitor) {
             return value == null || visitor.visit(key.clone(), value.clone());
@@ -41,28 +44,31 @@ final class GatheredPuts implements StateReader {
         this.bytes = bytes;
     }
 
-    boolean hasRoomFor(byte[] key, byte @Nullable [] value) {
-        return bytes + sizeOf(key, value) <= MOST_BYTES;
+    int bytes() {
+        return bytes;
     }
 
-    /** @param value null deletes the key */
-    GatheredPuts with(byte[] key, byte @Nullable [] value) {
-        byte[] copy = value == null ? null : value.clone();
-        int at = search(key);
-        if (at >= 0) {
-            Put[] replaced = puts.clone();
-            replaced[at] = new Put(puts[at].key, copy);
-            return new GatheredPuts(written, replaced, bytes + sizeOf(key, value) - sizeOf(key, puts[at].value));
+    /** @param changes oldest first */
+    GatheredPuts with(Collection<Put> changes) {
+        Put[] merged = Arrays.copyOf(puts, puts.length + changes.size());
+        int count = puts.length;
+        int total = bytes;
+        for (Put put : changes) {
+            int at = search(merged, count, put.key);
+            if (at >= 0) {
+                total -= merged[at].bytes();
+            } else {
+                at = ~at;
+                System.arraycopy(merged, at, merged, at + 1, count - at);
+                count++;
+            }
+            merged[at] = put;
+            total += put.bytes();
         }
-        int place = ~at;
-        Put[] grown = new Put[puts.length + 1];
-        System.arraycopy(puts, 0, grown, 0, place);
-        grown[place] = new Put(key.clone(), copy);
-        System.arraycopy(puts, place, grown, place + 1, puts.length - place);
-        return new GatheredPuts(written, grown, bytes + sizeOf(key, value));
+        return new GatheredPuts(written, Arrays.copyOf(merged, count), total);
     }
 
-    private static int sizeOf(byte[] key, byte @Nullable [] value) {
+    static int sizeOf(byte[] key, byte @Nullable [] value) {
         return BYTES_A_PUT + key.length + (value == null ? 0 : value.length);
     }
 
@@ -154,8 +160,12 @@ final class GatheredPuts implements StateReader {
 
     /** The key's position, or the complement of its insertion point. */
     private int search(byte[] key) {
+        return search(puts, puts.length, key);
+    }
+
+    private static int search(Put[] puts, int count, byte[] key) {
         int low = 0;
-        int high = puts.length;
+        int high = count;
         while (low < high) {
             int middle = (low + high) >>> 1;
             int order = Arrays.compareUnsigned(puts[middle].key, key);

@@ -13,7 +13,7 @@ public final class RocksGroupState implements GroupState {
     private final RangeReader reader;
     private final AtomicBoolean batchOpen = new AtomicBoolean();
     private volatile Generation generation;
-    private volatile GatheredPuts gathered;
+    private volatile UnsortedPuts gathered;
     private volatile Applied applied;
     private volatile long flushedAppliedIndex;
 
@@ -32,7 +32,7 @@ public final class RocksGroupState implements GroupState {
         this.applied = applied;
         this.flushedAppliedIndex = applied.index();
         this.reader = new RangeReader(database, () -> this.generation.prefix, null);
-        this.gathered = new GatheredPuts(reader);
+        this.gathered = new UnsortedPuts(new GatheredPuts(reader));
         this.writtenIndex = applied.index();
     }
 
@@ -67,19 +67,19 @@ public final class RocksGroupState implements GroupState {
 
     @Override
     public byte @Nullable [] get(byte[] key) {
-        return isEmpty() ? null : gathered.get(key);
+        return isEmpty() ? null : gathered.sorted().get(key);
     }
 
     @Override
     public void scan(byte[] from, byte[] to, Visitor visitor) {
         if (!isEmpty()) {
-            gathered.scan(from, to, visitor);
+            gathered.sorted().scan(from, to, visitor);
         }
     }
 
     @Override
     public boolean floor(byte[] from, byte[] key, Visitor visitor) {
-        return !isEmpty() && gathered.floor(from, key, visitor);
+        return !isEmpty() && gathered.sorted().floor(from, key, visitor);
     }
 
     /** Nothing was ever applied: so RocksDB need not be asked, some twenty times for each partition of a new topic. */
@@ -91,7 +91,7 @@ public final class RocksGroupState implements GroupState {
         return generation.number;
     }
 
-    synchronized void gather(Generation of, GatheredPuts puts, Applied next) {
+    synchronized void gather(Generation of, UnsortedPuts puts, Applied next) {
         check(of, next);
         gathered = puts;
         applied = next;
@@ -121,7 +121,7 @@ public final class RocksGroupState implements GroupState {
     /** Gives RocksDB the gathered puts, unless that would wait. Answers the index up to which it has the state. Any thread. */
     synchronized long writeGathered() {
         if (writtenIndex < applied.index() && !writing && !erased) {
-            try (StateWrite changes = new StateWrite(generation, gathered)) {
+            try (StateWrite changes = new StateWrite(generation, gathered.sorted())) {
                 tryToWrite(changes, applied);
             }
         }
@@ -147,7 +147,7 @@ public final class RocksGroupState implements GroupState {
     }
 
     private synchronized void written(Applied upTo) {
-        gathered = new GatheredPuts(reader);
+        gathered = new UnsortedPuts(new GatheredPuts(reader));
         applied = upTo;
         writtenIndex = upTo.index();
     }

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 final class RocksStateBatch implements StateBatch {
     private final RocksGroupState state;
     private final Generation generation;
-    private GatheredPuts gathered;
+    private UnsortedPuts gathered;
     private @Nullable StateWrite write;
     private boolean closed;
 
     /** @param gathered a flush may write them meanwhile; to do so again changes nothing */
-    RocksStateBatch(RocksGroupState state, Generation generation, GatheredPuts gathered) {
+    RocksStateBatch(RocksGroupState state, Generation generation, UnsortedPuts gathered) {
         this.state = state;
         this.generation = generation;
         this.gathered = gathered;
@@ -47,7 +47,7 @@ final class RocksStateBatch implements StateBatch {
     private StateWrite write() {
         checkOpen();
         if (write == null) {
-            write = new StateWrite(generation, gathered);
+            write = new StateWrite(generation, gathered.sorted());
         }
         return write;
     }

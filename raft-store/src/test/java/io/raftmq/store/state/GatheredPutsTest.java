@@ -63,6 +63,28 @@ class GatheredPutsTest {
     }
 
     @Test
+    void aReadAfterManyCommitsShowsTheLastChangeOfEachKey() {
+        for (int unread = 1; unread < 300; unread += 10) {
+            for (int step = 0; step < unread; step++) {
+                change(500);
+            }
+            assertThat(all(state)).containsExactlyElementsOf(model.entrySet());
+        }
+    }
+
+    @Test
+    void aReadDuringABatchShowsTheCommitBefore() {
+        gather(state, 1, 0);
+        for (int value = 1; value < 200; value++) {
+            try (StateBatch batch = state.newBatch()) {
+                batch.put(one(1), one(value));
+                assertThat(state.get(one(1))).isEqualTo(one(value - 1));
+                assertThat(batch.commitAtOnce(state.appliedIndex() + 1, 1)).isTrue();
+            }
+        }
+    }
+
+    @Test
     void whoWritesThemFromAnotherThreadUndoesNothing() {
         CompletableFuture<Void> commits = CompletableFuture.runAsync(() -> {
             for (int step = 0; step < Integer.getInteger("state.steps", 3_000); step++) {

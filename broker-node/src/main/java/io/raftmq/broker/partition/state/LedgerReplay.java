@@ -92,7 +92,10 @@ final class LedgerReplay {
 
     /** For a record that may move the position of groups that read by offset. */
     private void move(List<ConsumerGroup> groups, Disposition passed, Runnable effect) {
-        long[] before = groups.stream().mapToLong(state::positionOf).toArray();
+        long[] before = new long[groups.size()];
+        for (int i = 0; i < before.length; i++) {
+            before[i] = state.positionOf(groups.get(i));
+        }
         effect.run();
         for (int i = 0; i < before.length; i++) {
             ConsumerGroup group = groups.get(i);

@@ -1,12 +1,9 @@
 package io.raftmq.store.transport.frame;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,15 +53,10 @@ public final class OutgoingFrame {
     private void write(ByteBuf out, ByteBuffer view) {
         int start = out.writerIndex();
         header.write(out);
-        try {
-            CodedOutputStream coded = CodedOutputStream.newInstance(view.position(out.writerIndex()));
-            head.writeTo(coded);
-            coded.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException("the message changed its length while it was encoded", e);
-        }
+        // Protobuf would write to direct memory byte by byte.
+        out.writeBytes(head.toByteArray());
         if (payload != null) {
-            payload.copyTo(view);
+            payload.copyTo(view.position(out.writerIndex()));
         }
         out.writerIndex(start + length());
         FrameChecksum.seal(out, start);

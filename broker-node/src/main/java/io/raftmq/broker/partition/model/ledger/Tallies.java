@@ -82,9 +82,11 @@ public final class Tallies {
     /** As {@link #dropFrom(long)}, knowing that a tally that spans the offset has no more than {@code most} from there on. */
     long dropFrom(long offset, long most) {
         int from = split(offset, most);
-        return take(tallies.subList(from, tallies.size())).stream()
-                .mapToLong(Tally::count)
-                .sum();
+        long dropped = 0;
+        while (tallies.size() > from) {
+            dropped += tallies.remove(tallies.size() - 1).count();
+        }
+        return dropped;
     }
 
     /** Returns the index of the first tally at or above the offset. In doubt an offset goes to the upper part. */
