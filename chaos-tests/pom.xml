@@ -236,7 +236,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- The whole of the suite's schedules on real processes. A run that was cut goes on where it was (docs/testing.md):
+      <!-- The whole of the suite's schedules on real processes. A run that was cut goes on where it was (docs/internals/testing.md):
            mvn -Psoak -pl chaos-tests -am verify -Dit.test=SemanticsIT -Dchaos.report=DIR -->
       <id>soak</id>
       <properties>

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2153
-# Class data sharing archives (docs/operations/deploy.md). The kind "node" serves every command; "cli" is smaller and quicker to
+# Class data sharing archives (docs/reference/installation.md). The kind "node" serves every command; "cli" is smaller and quicker to
 # build, for machines that run no node. Needs common.sh and find_java.
 
 # Sets CACHE_DIR, and two prefixes of file names: CACHE_PLACE for this installation, CACHE_CONTENT for its current jars and JDK.

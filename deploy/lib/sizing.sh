@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Chooses a node's heap, collector, direct memory and inlining (docs/operations/sizing.md). Sourced by common.sh.
+# Chooses a node's heap, collector, direct memory and inlining (docs/reference/sizing.md). Sourced by common.sh.
 
 # Prints the memory that the JVM may use, and its maximum and initial heap, in MiB. The JVM is asked because it knows
 # container limits and how its own flags combine. The environment is hidden, so that no agent starts.

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes and the command line tool need no more of Java than docs/operations/deploy.md names. */
+/** Nodes and the command line tool need no more of Java than docs/reference/installation.md names. */
 @Tag("cluster")
 @Tag("realtime")
 @Timeout(300)

@@ -1,6 +1,6 @@
 package io.raftmq.broker.config;
 
-/** How many partition replicas a heap holds; {@code docs/operations/sizing.md} has the measurements behind the constants. */
+/** How many partition replicas a heap holds; {@code docs/reference/sizing.md} has the measurements behind the constants. */
 final class HeapCapacity {
     /** What a node takes without any partition, and some space to collect garbage in. */
     private static final long BASE_BYTES = 32L << 20;

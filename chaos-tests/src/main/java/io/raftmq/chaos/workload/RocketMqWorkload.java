@@ -61,7 +61,7 @@ public final class RocketMqWorkload extends OneTopicWorkload {
         if (file == null || !Files.isReadable(Path.of(file))) {
             throw new IllegalArgumentException(
                     "the " + workload
-                            + " workload needs RocketMQ's client, which is not installed with the suite; run it through RocketMqChaosTest or GrpcChaosTest (see docs/testing.md)");
+                            + " workload needs RocketMQ's client, which is not installed with the suite; run it through RocketMqChaosTest or GrpcChaosTest (see docs/internals/testing.md)");
         }
         return Path.of(file);
     }

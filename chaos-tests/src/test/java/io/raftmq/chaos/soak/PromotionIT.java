@@ -60,7 +60,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The active site is lost after a series of faults, and returns as the standby. See docs/testing-sites.md. */
+/** The active site is lost after a series of faults, and returns as the standby. See docs/internals/testing-sites.md. */
 @ExtendWith(SharedClassArchive.class)
 @EnabledIf("io.raftmq.chaos.network.Network#available")
 class PromotionIT {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every message type on tiered topics, while leaders are killed during uploads and the store fails. See docs/testing-tier.md. */
+/** Every message type on tiered topics, while leaders are killed during uploads and the store fails. See docs/internals/testing-tier.md. */
 @ExtendWith(SharedClassArchive.class)
 class TierIT {
     private static final long SEED = Long.getLong("chaos.seed", 1);

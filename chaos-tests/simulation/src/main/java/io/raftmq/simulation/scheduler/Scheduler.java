@@ -74,7 +74,7 @@ public final class Scheduler {
     public static Task require() {
         Task task = current();
         if (task == null) {
-            throw new IllegalStateException("This needs virtual time; see docs/simulation.md.");
+            throw new IllegalStateException("This needs virtual time; see docs/internals/simulation.md.");
         }
         return task;
     }

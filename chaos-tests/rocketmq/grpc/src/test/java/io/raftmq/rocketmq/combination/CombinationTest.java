@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Seeded histories that combine features, protocols and faults on virtual time. See docs/simulation.md. */
+/** Seeded histories that combine features, protocols and faults on virtual time. See docs/internals/simulation.md. */
 @Isolated
 @Execution(ExecutionMode.SAME_THREAD)
 class CombinationTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Switches to the standby site and back under load. See docs/testing-sites.md. */
+/** Switches to the standby site and back under load. See docs/internals/testing-sites.md. */
 @Isolated
 class SiteSwitchTest {
     private static final int NODES_PER_SITE = Integer.getInteger("chaos.site.nodes", 2);
