@@ -140,6 +140,17 @@ class ArchiveIT {
                 .isEmpty();
     }
 
+    /** Alerts and messages name pages by their paths in the checkout, where ManualTest checks them and their anchors. */
+    @Test
+    void everyPageHasTheSamePathAsInTheCheckout() throws IOException {
+        Path manual = Path.of("../docs");
+        try (Stream<Path> files = Files.walk(manual)) {
+            assertThat(files.filter(file -> file.toString().endsWith(".md")).map(manual::relativize))
+                    .isNotEmpty()
+                    .allMatch(page -> Files.isRegularFile(home.resolve("docs").resolve(page)));
+        }
+    }
+
     @Test
     void theChartHasThisVersionAndItsOwnCopyOfTheAlerts() {
         Path chart = home.resolve("helm/raftmq");

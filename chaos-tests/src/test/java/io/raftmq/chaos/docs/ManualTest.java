@@ -10,13 +10,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** What the Markdown pages link to and name exists, and no hand-written page is too long. */
+/** What the Markdown pages link to and name exists, and the guides stay short and current. */
 final class ManualTest {
     private static final int MAX_PAGE_BYTES = 20_000;
+    private static final int MAX_GUIDE_WORDS = 30_000;
+
+    private static final String GENERATED =
+            "docs/reference/(cli|configuration|errors|feature-levels|limits|metrics)\\.md";
 
     /** Names that belong to other software, or that the sources spell differently. */
     private static final Set<String> FOREIGN = Set.of(
@@ -45,8 +50,15 @@ final class ManualTest {
 
     @Test
     void pagesThatTheSourcesNameExist() {
-        for (String source : Repository.sources()) {
-            Repository.find("\\b(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)", Repository.read(source))
+        List<String> sources = Stream.concat(
+                        Repository.sources().stream(),
+                        Repository.FILES.stream()
+                                .filter(file -> file.matches(
+                                        "(deploy|.*/src/main)/.*\\.(cfg|cmd|html|js|json|properties|tpl|txt)")))
+                .toList();
+        assertThat(sources).contains("deploy/monitoring/alerts.yml", "deploy/archive/conf/node.properties");
+        for (String source : sources) {
+            Repository.find("\\b(docs/[\\w/.-]+\\.md(?:#[\\w-]+)?)", Repository.read(source))
                     .filter(link -> !resolves("README.md", link))
                     .forEach(link -> problems.add(source + ": " + link));
         }
@@ -64,11 +76,18 @@ final class ManualTest {
     }
 
     @Test
-    void theIndexLinksEveryPage() {
-        assertThat(Markdown.relativeLinks(Repository.read("docs/README.md")).map(link -> "docs/" + link))
-                .containsAll(Repository.pages().stream()
-                        .filter(page -> page.startsWith("docs/") && !page.equals("docs/README.md"))
-                        .toList());
+    void everyPageIsInItsIndex() {
+        for (String page : Repository.pages()) {
+            String directory = page.startsWith("docs/internals/") ? "docs/internals/" : "docs/";
+            String index = directory + "README.md";
+            if (page.startsWith(directory)
+                    && !page.equals(index)
+                    && Markdown.relativeLinks(Repository.read(index))
+                            .noneMatch(link -> page.equals(directory + link))) {
+                problems.add(index + " lacks " + page);
+            }
+        }
+        assertThat(problems).isEmpty();
     }
 
     @Test
@@ -120,10 +139,72 @@ final class ManualTest {
     @Test
     void handWrittenPagesAreShort() {
         assertThat(Repository.pages())
-                .filteredOn(page -> !page.startsWith("docs/reference/"))
+                .filteredOn(page -> !page.matches(GENERATED))
                 .isNotEmpty()
                 .allSatisfy(page ->
                         assertThat(Files.size(Repository.ROOT.resolve(page))).isLessThanOrEqualTo(MAX_PAGE_BYTES));
+    }
+
+    @Test
+    void theGuidesFitTheirWordBudget() {
+        long words = guides().stream()
+                .flatMap(page -> Repository.find("(\\S*\\w\\S*)", Repository.read(page)))
+                .count();
+        assertThat(words)
+                .as("words in all guides; move exact rules to docs/reference, or delete text, but do not compress it")
+                .isBetween(1L, (long) MAX_GUIDE_WORDS);
+    }
+
+    @Test
+    void theGuidesDescribeOnlyThisRelease() {
+        String current = Repository.find("<version>([\\d.]+)", Repository.read("pom.xml"))
+                .findFirst()
+                .orElseThrow();
+        String older = Repository.find("(?m)^\\| (\\d+\\.\\d+\\.\\d+) ", Repository.read("docs/compatibility.md"))
+                .filter(release -> !release.equals(current))
+                .map(Pattern::quote)
+                .collect(Collectors.joining("|"));
+        assertThat("0.1.0").matches(older);
+        for (String page : guides()) {
+            String prose = Markdown.prose(Repository.read(page));
+            Repository.find("(?<![\\d.])(" + older + ")(?!\\.?\\d)", prose)
+                    .forEach(release -> problems.add(page + ": " + release));
+            if (!page.equals("docs/operations/upgrades.md")) { // raising the level is a step of every upgrade
+                Repository.find("(?i)(feature\\s+level)", prose).forEach(term -> problems.add(page + ": " + term));
+            }
+        }
+        assertThat(problems).as("text that belongs in docs/compatibility.md").isEmpty();
+    }
+
+    @Test
+    void translationsHaveTheCommandsAndProgramsOfTheirOriginals() {
+        assertThat(Repository.pages())
+                .filteredOn(page -> page.endsWith(".zh-CN.md"))
+                .contains("README.zh-CN.md", "docs/rocketmq.zh-CN.md")
+                .allSatisfy(page -> {
+                    String translation = Repository.read(page);
+                    String original = Repository.read(page.replace(".zh-CN", ""));
+                    assertThat(translation).contains("Model-translated");
+                    assertThat(Markdown.codeBlocks(translation))
+                            .isNotEmpty()
+                            .containsExactlyElementsOf(
+                                    Markdown.codeBlocks(original).toList());
+                    assertThat(inlineCommands(translation)).hasSameElementsAs(inlineCommands(original));
+                });
+    }
+
+    private static List<String> inlineCommands(String page) {
+        return Markdown.codeSpans(page)
+                .filter(span -> span.matches("((deploy/|bin/)?(raftmq|cluster)|mqadmin|mvn) .*"))
+                .toList();
+    }
+
+    /** The English pages for users, without the index, the reference, the measurements and the release history. */
+    private static List<String> guides() {
+        return currentPages().stream()
+                .filter(page -> page.matches("docs/(semantics/|operations/)?[\\w-]+\\.md"))
+                .filter(page -> !page.matches("docs/(README|compatibility|performance)\\.md"))
+                .toList();
     }
 
     /** A method that stands for the reader's own code in one of the page's examples. */

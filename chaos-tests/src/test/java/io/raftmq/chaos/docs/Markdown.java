@@ -59,6 +59,16 @@ final class Markdown {
                 .map(span -> span.replace("\\|", "|").replace('\n', ' '));
     }
 
+    /** Each fenced block, and each line of an indented one. */
+    static Stream<String> codeBlocks(String page) {
+        return Repository.find("(?ms)(^ *```.*?^ *```|^ {4}[^\\n]+)", page);
+    }
+
+    /** The page without fenced blocks and link targets. */
+    static String prose(String page) {
+        return withoutFences(page).replaceAll("]\\([^)]*\\)", "]");
+    }
+
     private static String withoutFences(String page) {
         return page.replaceAll("(?ms)^ *```.*?^ *```", "");
     }
