@@ -120,7 +120,7 @@ public final class Watchdog implements Runnable {
 
     private static void reportAndHalt() {
         Jdk.STANDARD_ERROR.println(
-                "The simulation is stuck in a deadlock, an endless loop or a real wait; see docs/internals/simulation.md.");
+                "The simulation is stuck in a deadlock, endless loop or real wait; see docs/internals/simulation.md.");
         Task running = Scheduler.running();
         for (Task task : running == null ? Scheduler.tasks() : List.of(running)) {
             print(task, 40);
