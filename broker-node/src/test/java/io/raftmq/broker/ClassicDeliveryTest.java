@@ -485,6 +485,20 @@ class ClassicDeliveryTest {
     }
 
     @Test
+    void aPushConsumerWithConfiguredQueuesDoesNotStandBy() throws Exception {
+        String heartbeat =
+                "{'clientID':'%s','consumerDataSet':[{'groupName':'configured','consumeType':'CONSUME_PASSIVELY','subscriptionDataSet':[{'topic':'orders'}%s]}]}";
+        ClassicMember old = connect(1, "old", "configured", TOPIC);
+        ClassicMember wider = connect(1, "new", "configured", TOPIC);
+        wider.runningInfo =
+                "{'properties':{'allocateMessageQueueStrategy':'rebalance.AllocateMessageQueueByConfig@1'}}";
+        old.ask(34, Map.of(), heartbeat.formatted("old", ""));
+        wider.ask(34, Map.of(), heartbeat.formatted("new", ",{'topic':'other'}"));
+
+        Nodes.await("it receives messages", () -> wider.pull(0).code() == 0);
+    }
+
+    @Test
     void oneIdTwiceInAGroupIsReportedWhileItLasts() throws Exception {
         connect(1, "twin", "twins", TOPIC).join();
         ClassicMember first = connect(2, "twin", "twins", TOPIC).join();

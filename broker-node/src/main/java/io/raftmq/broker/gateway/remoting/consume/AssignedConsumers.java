@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
@@ -11,18 +12,25 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the lite pull consumers whose application chooses their queues. Their heartbeats can look like those of consumers that
+ * Finds the lite pull and push consumers whose application chooses their queues. Their heartbeats can look like those of consumers that
  * rebalance, so each is asked once for its running info. Call it on the request's event loop.
  */
 final class AssignedConsumers {
     /** By group. */
     private final ConnectionMemory<String, Boolean> assigned = new ConnectionMemory<>();
 
+    private final ClientDirectory clients;
+
+    AssignedConsumers(ClientDirectory clients) {
+        this.clients = clients;
+    }
+
     /** Never fails. A consumer that does not answer counts as rebalancing, and is asked again at its next heartbeat. */
     CompletableFuture<?> identify(Exchange exchange, GatewayClient client) {
         ClientConnection connection = exchange.connection();
         List<CompletableFuture<Boolean>> answers = client.getConsumersList().stream()
-                .filter(GatewayConsumer::getLitePull)
+                .filter(consumer ->
+                        consumer.getLitePull() || isPushInMixedGroup(new ClientDirectory.Member(client, consumer)))
                 .map(GatewayConsumer::getGroup)
                 .filter(group -> exchange.mayBe(group) && assigned.get(connection, group) == null)
                 .map(group -> exchange.onLoop(RunningInfo.ask(connection, group))
@@ -33,16 +41,26 @@ final class AssignedConsumers {
         return Futures.all(answers);
     }
 
+    /** While all members have the same subscriptions nobody stands by, so push consumers need not be asked. */
+    private boolean isPushInMixedGroup(ClientDirectory.Member member) {
+        GatewayConsumer own = member.consumer();
+        return GroupAccess.isPush(member)
+                && !own.getBroadcast()
+                && clients.members(own.getGroup()).stream()
+                        .anyMatch(other -> !other.id().equals(member.id())
+                                && !other.consumer().getSubscriptionsList().equals(own.getSubscriptionsList()));
+    }
+
     /** Java's {@code subscribe()} installs a queue listener, and {@code assign()} does not. */
     private static boolean choosesQueues(JsonNode properties) {
         return (properties.has("defaultLitePullConsumerImpl") && !properties.has("messageQueueListener"))
                 || properties.path("allocateMessageQueueStrategy").asText().contains(".AllocateMessageQueueByConfig@");
     }
 
-    /** Registers such a consumer like a plain pull consumer; see {@link Cohorts#choosesQueues}. */
+    /** Marks such a consumer for {@link Cohorts#choosesQueues}. */
     GatewayConsumer annotate(ClientConnection connection, GatewayConsumer consumer) {
         return Boolean.TRUE.equals(assigned.get(connection, consumer.getGroup()))
-                ? consumer.toBuilder().setLitePull(false).build()
+                ? consumer.toBuilder().setLitePull(false).setOwnQueues(true).build()
                 : consumer;
     }
 

@@ -181,7 +181,9 @@ final class Cohorts {
 
     /** Such a member can neither stand by nor be relied on to read for others. */
     static boolean choosesQueues(Member member) {
-        return !GroupAccess.isPush(member) && !member.consumer().getLitePull();
+        return GroupAccess.isPush(member)
+                ? member.consumer().getOwnQueues()
+                : !member.consumer().getLitePull();
     }
 
     /** Whether the member has to leave the topic, and its locks there, to a wider filter. */

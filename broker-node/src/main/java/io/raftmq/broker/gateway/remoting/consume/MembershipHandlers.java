@@ -42,7 +42,7 @@ final class MembershipHandlers {
     private final PopMembers pop;
     private final RefusalReporter reporter;
     private final DuplicateIds duplicates;
-    private final AssignedConsumers assigned = new AssignedConsumers();
+    private final AssignedConsumers assigned;
 
     MembershipHandlers(
             GatewayContext context,
@@ -60,6 +60,7 @@ final class MembershipHandlers {
         this.unstored = unstored;
         this.context = context;
         this.clients = context.clients();
+        this.assigned = new AssignedConsumers(clients);
     }
 
     void register(CommandTable table) {

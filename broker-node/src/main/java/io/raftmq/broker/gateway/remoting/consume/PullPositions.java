@@ -141,7 +141,8 @@ final class PullPositions {
     /** Whether the pull has its filter's own position, so that it need not stop for other filters. */
     boolean readsApart(Pull pull, Selector own) {
         // Such a consumer announces all tags, and names its filter in each pull.
-        boolean anyFilter = pull.member() != null && Cohorts.choosesQueues(pull.member());
+        boolean anyFilter =
+                pull.member() != null && !GroupAccess.isPush(pull.member()) && Cohorts.choosesQueues(pull.member());
         return filters(pull)
                 .filter(filters ->
                         filters.getSplit() && (anyFilter || filters.getOwn() == FilterSplits.id(own.filter())))
