@@ -204,6 +204,9 @@ final class MessageCommand {
                         .ifPresent(found::add);
             }
             found.forEach(trace -> root.print(TraceText.shown(trace)));
+            if (found.isEmpty()) {
+                root.warn("no such message was found");
+            }
             boolean isKnown = found.stream().anyMatch(trace -> trace.state() != MessageTrace.State.UNKNOWN);
             int status = report(skipped);
             return isKnown ? status : ExitCodes.FAILED;

@@ -161,6 +161,7 @@ class MessageCommandTest {
         cluster.traces.put(unknown, trace(unknown, MessageTrace.State.UNKNOWN));
         assertThat(run("message", "trace", "1f-2-h6")).isEqualTo(ExitCodes.FAILED);
         assertThat(run("message", "trace", "1f-2-99")).isEqualTo(ExitCodes.FAILED);
+        assertThat(err.toString(UTF_8)).contains("no such message was found");
     }
 
     @Test
