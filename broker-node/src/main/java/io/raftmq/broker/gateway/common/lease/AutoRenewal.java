@@ -3,13 +3,13 @@ package io.raftmq.broker.gateway.common.lease;
 import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.GatewayProgress;
 import io.raftmq.client.wire.proto.Lease;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +75,9 @@ final class AutoRenewal {
         final BitSet suspects = new BitSet(0);
         int reportedSlot = -1;
         int left;
+        /** Until when another connection is taken to have an unfinished message that may be ahead of it. */
+        long behindUntilMs = Long.MIN_VALUE;
+
         long outcomeMs = Long.MIN_VALUE;
         /** When its consume timeout began. */
         long sinceMs;
@@ -108,11 +111,18 @@ final class AutoRenewal {
 
     private long foreignOutcomeMs = Long.MIN_VALUE;
 
-    /** The held leases with suspects, in the order of delivery. */
-    private final ArrayDeque<Held> suspected = new ArrayDeque<>();
+    /** On any connection, as far as is known. */
+    private long lastOutcomeMs = Long.MIN_VALUE;
+
+    private final long connection = ThreadLocalRandom.current().nextLong();
+    private final SuspectTurn turn = new SuspectTurn();
+    private boolean hasSuspects;
 
     /** The message that has timed out, if the consumer has finished nothing since. It may block the only thread. */
     private @Nullable Place blocker;
+
+    private long blockerDeliveredMs;
+    private long blockedMs;
 
     AutoRenewal(Renewer renewer, Attempts attempts) {
         this.attempts = attempts;
@@ -128,6 +138,28 @@ final class AutoRenewal {
         return pace.room();
     }
 
+    SuspectTurn turn() {
+        return turn;
+    }
+
+    long lastOutcomeMs() {
+        return lastOutcomeMs;
+    }
+
+    /** Whether the consumer has finished all that it got on this connection. */
+    boolean isIdle() {
+        return blocker == null && oldest() == null;
+    }
+
+    boolean isBusyElsewhere(GatewayProgress progress) {
+        return progress.getBusyList().stream().anyMatch(busy -> busy.getConnection() != connection);
+    }
+
+    private @Nullable Held oldest() {
+        return held.stream().filter(each -> each.left > 0).findFirst().orElse(null);
+    }
+
+    /** @param suspects none unless the consumer holds nothing on its other connections */
     void add(Source source, Lease lease, List<Long> suspects, boolean lane, IntConsumer released, long nowMs) {
         Held added =
                 new Held(new Key(source, lease.getLeaseId()), lease, lane ? LANE_LEASE_MS : LEASE_MS, released, nowMs);
@@ -140,21 +172,20 @@ final class AutoRenewal {
             }
         }
         if (!added.suspects.isEmpty()) {
-            suspected.add(added);
+            hasSuspects = true;
             reportOldestSuspect();
         }
     }
 
-    /** One at a time, so that a crash charges none of those that wait behind it. */
+    /** Only when nothing is ahead of it, so that a crash charges no message that was still waiting. */
     private void reportOldestSuspect() {
-        while (!suspected.isEmpty()
-                && (suspected.element().left == 0
-                        || suspected.element().suspects.isEmpty())) {
-            suspected.remove();
+        Held oldest = hasSuspects && blocker == null ? oldest() : null;
+        if (oldest == null) {
+            return;
         }
-        Held oldest = suspected.peek();
-        if (oldest != null && blocker == null && oldest.reportedSlot != oldest.suspects.nextSetBit(0)) {
-            oldest.reportedSlot = oldest.suspects.nextSetBit(0);
+        int slot = oldest.settled.nextClearBit(0);
+        if (oldest.suspects.get(slot) && oldest.reportedSlot != slot) {
+            oldest.reportedSlot = slot;
             attempts.begun(
                     oldest.key.source,
                     LeaseCalls.runOf(oldest.lease.getFirstOffset() + oldest.reportedSlot, oldest.key.leaseId),
@@ -162,11 +193,15 @@ final class AutoRenewal {
         }
     }
 
-    /** Only the oldest message has certainly reached the listener. */
-    private void timedOut(Held each) {
+    /** Only the oldest message of all connections has certainly reached the listener. */
+    private void timedOut(Held each, long nowMs) {
         Place oldest = new Place(each.key.source, each.lease.getFirstOffset() + each.settled.nextClearBit(0));
-        if (blocker == null || blocker.equals(oldest)) {
+        if (blocker == null) {
             blocker = oldest;
+            blockerDeliveredMs = each.deliveredMs;
+            blockedMs = nowMs;
+        }
+        if (blocker.equals(oldest) && nowMs >= each.behindUntilMs) {
             attempts.timedOut(oldest.source, LeaseCalls.runOf(oldest.offset, each.key.leaseId));
         }
         release(each, each.left, false);
@@ -175,6 +210,7 @@ final class AutoRenewal {
     /** The consumer has finished a message, and the partition has answered. */
     void settled(Source source, long position, long leaseId, long nowMs) {
         blocker = null;
+        lastOutcomeMs = nowMs;
         for (Held each : byLease.getOrDefault(new Key(source, leaseId), List.of())) {
             long slot = position - each.lease.getFirstOffset();
             if (slot >= 0 && slot < each.lease.getCount()) {
@@ -207,10 +243,10 @@ final class AutoRenewal {
         }
     }
 
-    /** Whether a message is about to time out. It may be waiting behind those of another connection. */
+    /** Whether a message has timed out or is about to. It may be waiting behind those of another connection. */
     boolean isInDoubt(long consumeTimeoutMs, long nowMs) {
         long afterMs = Math.max(Math.min(FIRST_RENEWAL_MS, consumeTimeoutMs), consumeTimeoutMs - DOUBT_MS);
-        return held.stream().anyMatch(each -> each.left > 0 && nowMs - each.sinceMs >= afterMs);
+        return blocker != null || held.stream().anyMatch(each -> each.left > 0 && nowMs - each.sinceMs >= afterMs);
     }
 
     /** For {@link #merge} on the consumer's other connections. */
@@ -223,12 +259,31 @@ final class AutoRenewal {
         if (foreignOutcomeMs != Long.MIN_VALUE) {
             progress.addOutcomesBuilder().setForeign(true).setAgoMs(nowMs - foreignOutcomeMs);
         }
+        if (!isIdle() || turn.isClaimed()) {
+            Held oldest = oldest();
+            long heldMs = oldest == null ? nowMs : oldest.deliveredMs;
+            progress.addBusyBuilder()
+                    .setConnection(connection)
+                    .setDeliveredAgoMs(nowMs - (blocker == null ? heldMs : blockerDeliveredMs));
+        }
         return progress.build();
     }
 
     void merge(GatewayProgress elsewhere, long nowMs) {
+        for (GatewayProgress.Busy busy : elsewhere.getBusyList()) {
+            for (Held each : held) {
+                if (busy.getConnection() != connection
+                        && nowMs - busy.getDeliveredAgoMs() <= each.deliveredMs + REORDER_MS) {
+                    each.behindUntilMs = nowMs + GRACE_MS;
+                }
+            }
+        }
         for (GatewayProgress.Outcome outcome : elsewhere.getOutcomesList()) {
             long outcomeMs = nowMs - outcome.getAgoMs();
+            lastOutcomeMs = Math.max(lastOutcomeMs, outcomeMs);
+            if (outcomeMs > blockedMs) {
+                blocker = null;
+            }
             for (Held each : held) {
                 if (outcome.getForeign()) {
                     each.sinceMs = Math.max(each.sinceMs, Math.min(outcomeMs, each.deliveredMs + MAX_FOREIGN_MS));
@@ -265,13 +320,14 @@ final class AutoRenewal {
         held.removeIf(each -> each.left == 0);
         byLease.values().forEach(runs -> runs.removeIf(each -> each.left == 0));
         byLease.values().removeIf(List::isEmpty);
+        hasSuspects = hasSuspects && held.stream().anyMatch(each -> !each.suspects.isEmpty());
         reportOldestSuspect();
         // Without room the consumer may be waiting for the node to notice acks that went elsewhere.
         int maxIntervalMs = room() > 0 ? LEASE_MS : FIRST_RENEWAL_MS;
         for (Held each : held) {
             long leftMs = each.sinceMs + consumeTimeoutMs + GRACE_MS - nowMs;
             if (leftMs <= GRACE_MS / 2) { // while the lease still holds
-                timedOut(each);
+                timedOut(each, nowMs);
             } else if (!each.renewing && nowMs - each.renewedMs >= Math.min(each.intervalMs, maxIntervalMs)) {
                 // In whole seconds, so that several leases can share a request.
                 renew(each, (int) Math.min(each.leaseMs, (leftMs + 999) / 1_000 * 1_000), nowMs);

@@ -133,15 +133,16 @@ public final class LeaseConsumer {
      * Renews what a receive with {@link Demand#RENEWED} delivers, until it is settled or overdue.
      *
      * @param lanes the indexes of the leases whose messages have a message group
+     * @param first whether the consumer holds nothing else, so that a crash can be blamed on a suspect
      * @param released is told each number of them that the consumer no longer holds
      */
-    public void hold(Leased leased, BitSet lanes, IntConsumer released) {
+    public void hold(Leased leased, BitSet lanes, boolean first, IntConsumer released) {
         long nowMs = client.nowMs();
         for (int i = 0; i < leased.leases().size(); i++) {
             renewal.add(
                     leased.source(),
                     leased.leases().get(i),
-                    leased.header().getSuspectsList(),
+                    first ? leased.header().getSuspectsList() : List.of(),
                     lanes.get(i),
                     released,
                     nowMs);

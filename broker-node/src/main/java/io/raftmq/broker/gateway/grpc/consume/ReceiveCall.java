@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.common.lease.Demand;
 import io.raftmq.broker.gateway.common.lease.LeaseConsumer;
 import io.raftmq.broker.gateway.common.lease.Leased;
 import io.raftmq.broker.gateway.common.lease.Receive;
+import io.raftmq.broker.gateway.common.lease.SharedProgress.Admission;
 import io.raftmq.broker.gateway.common.lease.Source;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
 import io.raftmq.broker.gateway.grpc.proto.Code;
@@ -77,7 +78,7 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
                 })
                 .thenCompose(leased -> {
                     if (leased.isPresent()) {
-                        return encode(leased.get()).thenAccept(delivery -> deliver(leased.get(), delivery));
+                        return encode(leased.get()).thenCompose(delivery -> deliverInTurn(leased.get(), delivery));
                     }
                     rpc.respond(EMPTY);
                     return CompletableFuture.completedFuture(null);
@@ -114,13 +115,24 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
         });
     }
 
-    private void deliver(Leased leased, Delivery delivery) {
+    private CompletableFuture<Void> deliverInTurn(Leased leased, Delivery delivery) {
+        CompletableFuture<Admission> admitted = new CompletableFuture<>();
+        CompletableFuture<Void> answered = admitted.thenAccept(admission -> deliver(leased, delivery, admission));
+        if (terms.isPush()) {
+            rpc.client().server().progress().admit(member.consumer(), leased, admitted::complete);
+        } else {
+            admitted.complete(Admission.DELIVER);
+        }
+        return answered;
+    }
+
+    private void deliver(Leased leased, Delivery delivery, Admission admission) {
         // The task outlives the call, and must not keep its payload.
         LeaseConsumer consumer = member.consumer();
         Source source = leased.source();
         List<Lease> leases = leased.leases();
         Runnable handBack = () -> consumer.handBack(source, leases);
-        if (!rpc.isOpen() || !rpc.client().isOpen()) {
+        if (admission == Admission.HAND_BACK || !rpc.isOpen() || !rpc.client().isOpen()) {
             handBack.run();
             rpc.respond(EMPTY);
             return;
@@ -128,7 +140,7 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
         if (terms.isPush()) {
             ClientCache cache = member.cache(terms);
             leases.forEach(lease -> cache.delivered(lease.getCount()));
-            consumer.hold(leased, delivery.lanes(), cache::released);
+            consumer.hold(leased, delivery.lanes(), admission == Admission.DELIVER_FIRST, cache::released);
             member.delivered(terms, handBack);
         }
         rpc.onCancel(handBack);

@@ -143,7 +143,38 @@ class AutoRenewalTest {
         assertThat(reports).containsExactly("begun 0");
         finish(queue.remove());
         finish(queue.remove());
+        assertThat(reports).containsExactly("begun 0", "begun 1");
+        finish(queue.remove());
         assertThat(reports).containsExactly("begun 0", "begun 1", "begun 3");
+    }
+
+    @Test
+    void messagesBehindAHungOneOfAnotherConnectionLoseNoAttempt() {
+        AutoRenewal other = new AutoRenewal((source, lease, ms) -> CompletableFuture.completedFuture(true), attempts);
+        other.add(
+                SOURCE,
+                Lease.newBuilder().setFirstOffset(77).setCount(1).build(),
+                List.of(),
+                false,
+                messages -> {},
+                nowMs);
+        pass(10);
+        deliver(1);
+        for (int second = 0; second < 120; second++) {
+            pass(1);
+            other.tick(TIMEOUT_MS, nowMs);
+            renewal.merge(other.progress(TIMEOUT_MS, nowMs), nowMs);
+            other.merge(renewal.progress(TIMEOUT_MS, nowMs), nowMs);
+        }
+        assertThat(reports).containsExactly("timed out 77");
+    }
+
+    @Test
+    void suspectsStopWaitingForAListenerThatFinishesNothing() {
+        for (long ms = 0; ms < 80_000; ms += 1_000) {
+            assertThat(renewal.turn().keepWaiting(Math.min(ms, 20_000), TIMEOUT_MS, ms))
+                    .isEqualTo(ms < 50_000);
+        }
     }
 
     private void deliver(int count, Long... suspects) {
