@@ -93,7 +93,9 @@ public final class BrokerConfImport {
         if (setting.kind() != ValueKind.INTEGER) {
             return value;
         }
-        long number = ValueKind.INTEGER.number(value);
+        // A default may be outside RocketMQ's bounds, and must be restorable.
+        long number = ValueKind.INTEGER.number(
+                setting.defaultText().filter(text::equals).isPresent() ? text : value);
         if (number != ValueKind.INTEGER.number(text)) {
             throw new ValueException(
                     text, "means " + number + " in RocketMQ; give that, or use raftmq config set " + setting.key());

@@ -140,6 +140,14 @@ class LiveSettingsTest {
     }
 
     @Test
+    void aDefaultOutsideRocketMqsBoundsCanBeRestored() {
+        assertThat(BrokerConfImport.liveValue("diskSpaceWarningLevelRatio", "92"))
+                .isEqualTo("92");
+        assertThatThrownBy(() -> BrokerConfImport.liveValue("diskSpaceWarningLevelRatio", "93"))
+                .hasMessageContaining("means 90");
+    }
+
+    @Test
     void defaultsGrowWithTheMachineUnlessTheyAreSet() throws Exception {
         ScaledDefaults large = new ScaledDefaults(8L << 30, 1 << 20, 2L << 40);
         assertThat(scaled("", large)).containsExactly(131_072L, 98_304L, 24L << 20);

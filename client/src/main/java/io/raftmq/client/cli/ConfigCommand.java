@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
             "  raftmq config unset log.level.io.raftmq.store --node 2"
         })
 final class ConfigCommand {
+    private static final String NAMESPACES = "rocketmq.namespaces";
     private static final String NODE = "Change this node's own overrides; default: those for all nodes";
     private static final String FORCE = "Even if messages are deleted, or sends or connections refused, at once";
 
@@ -112,6 +113,12 @@ final class ConfigCommand {
             String note = idle.isEmpty() ? "" : "\nno such override was in force for " + String.join(", ", idle);
             unconfirmed.forEach(node ->
                     root.warn("node " + node + " did not respond; it checks and applies the change when it is back"));
+            if (change.set().containsKey(NAMESPACES)
+                    || (change.unset().contains(NAMESPACES) && !idle.contains(NAMESPACES))) {
+                root.warn(
+                        "a change of " + NAMESPACES
+                                + " leaves the backlogs and open transactions of clients with a namespace under their old names; change it back to finish them");
+            }
             return Shown.of(
                     done + (change.nodeId() == null ? " for the cluster" : " for node " + change.nodeId()) + note,
                     NodeJson.OVERRIDDEN.json(new NodeJson.Overridden(change, unconfirmed)));

@@ -34,7 +34,14 @@ final class NamespaceField {
                             () -> exchange.image().topic(topic).isPresent() && exchange.maySee(topic));
         } else if (request.code() == Authenticator.ROUTE) {
             // A client hides why it got no route. With one, its send fails with the reason.
-            reporter.report(Refusal.Kind.INVALID, "", "", client, REASON);
+            reporter.report(
+                    Refusal.Kind.INVALID,
+                    "",
+                    "",
+                    client.isEmpty()
+                            ? exchange.connection().remote().getAddress().getHostAddress()
+                            : client,
+                    "namespace '" + namespace + "': " + REASON);
         } else if (request.code() != UNREGISTER_CLIENT) {
             throw new RefusedException(ResponseCode.INVALID_PARAMETER, REASON);
         }

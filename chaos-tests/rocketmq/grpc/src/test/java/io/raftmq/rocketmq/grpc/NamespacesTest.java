@@ -86,7 +86,7 @@ class NamespacesTest {
 
         assertThatThrownBy(() -> broker.raftmq("config", "set", "rocketmq.namespaces=true", "--node", "1"))
                 .hasMessageContaining("same on all nodes");
-        broker.raftmq("config", "set", "rocketmq.namespaces=true");
+        assertThat(broker.raftmq("config", "set", "rocketmq.namespaces=true")).contains("under their old names");
 
         assertThatThrownBy(() -> classicProd.send(new Message("legacy", new byte[1])))
                 .hasStackTraceContaining("use setNamespace instead");
