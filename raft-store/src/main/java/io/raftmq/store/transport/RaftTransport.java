@@ -160,6 +160,10 @@ public final class RaftTransport implements AutoCloseable {
     }
 
     CommitBatches commitBatches(Endpoint peer) {
+        CommitBatches known = commitBatches.get(peer);
+        if (known != null) {
+            return known;
+        }
         return commitBatches.computeIfAbsent(peer, first -> {
             PeerAddress address = new PeerAddress(first.getIp(), first.getPort(), 0);
             return new CommitBatches(

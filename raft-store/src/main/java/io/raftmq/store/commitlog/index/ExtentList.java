@@ -178,8 +178,9 @@ final class ExtentList {
 
     /** The first row that ends at {@code index} or later; the number of rows if none does. */
     private int rowFrom(long index) {
-        int low = 0;
         int high = rows.size();
+        // Every append asks for the last row.
+        int low = high > 1 && rows.last(high - 2) < index ? high - 1 : 0;
         while (low < high) {
             int middle = (low + high) >>> 1;
             if (rows.last(middle) < index) {
