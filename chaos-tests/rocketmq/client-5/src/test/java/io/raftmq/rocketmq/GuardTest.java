@@ -179,6 +179,7 @@ class GuardTest {
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         consumer.subscribe(own, "*");
         List<MessageExt> received = Clients.collect(consumer);
+        Thread.sleep(120_000); // withheld retries wait this long for a permitted member
         Clients.await("the last retry", () -> received.stream().anyMatch(message -> message.getQueueOffset() == 4));
 
         assertThat(received).extracting(MessageExt::getTopic).containsOnly(own);
