@@ -524,6 +524,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     @Override
     public void leadsNoMore() {
+        nodeOptions.leadershipEnded();
         leadAgain.cancel();
     }
 

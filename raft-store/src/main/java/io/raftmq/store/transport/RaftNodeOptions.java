@@ -266,6 +266,14 @@ public final class RaftNodeOptions extends NodeOptions {
         return known == null ? LeaderStatus.CONFIRMED : known.status(askAgain);
     }
 
+    /** The node has stepped down, so nothing needs to wait for the confirmation of its term. */
+    public void leadershipEnded() {
+        TermConfirmation known = confirmation;
+        if (known != null) {
+            known.stop();
+        }
+    }
+
     void showLeader(String follower) {
         ReplicatorGroup group = replicators;
         if (group != null) {

@@ -79,8 +79,8 @@ public final class TermConfirmation {
         return running;
     }
 
-    /** Releases those who wait, after the replica has stopped. */
-    synchronized void stop() {
+    /** Releases those who wait, after the replica has stopped or stepped down. */
+    public synchronized void stop() {
         if (round != null) {
             round.ended.complete(null);
         }
