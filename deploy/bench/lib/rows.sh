@@ -1,15 +1,15 @@
 # shellcheck shell=bash
 # The rows of the suite workloads, and who runs each (sourced by compare). src/core/Rows.java defines their loads.
 
-# The set topics, in the order in which lib/topics.sh runs it. idle and the last rows run once, after the rounds.
-REPEATED_TOPIC_ROWS=(spread live live-paced live-transactions three-groups hot-keyed hot grpc-spread native-spread native-live native-paced)
+# The set topics, in the order in which lib/topics.sh runs it. idle and the last rows run once.
+REPEATED_TOPIC_ROWS=(spread live live-paced three-groups hot-keyed hot grpc-spread native-spread native-live native-paced)
 LAST_TOPIC_ROWS=(few-queues many-queues rolling-restart)
 
 # Prints the rows of a set, or the name itself if it is not a set.
 rows_in() {
   case $1 in
     default) echo bulk keyed both producers paced push idempotent fifo ;;
-    topics) echo "${REPEATED_TOPIC_ROWS[@]}" idle "${LAST_TOPIC_ROWS[@]}" ;;
+    topics) echo "${REPEATED_TOPIC_ROWS[@]}" idle live-transactions "${LAST_TOPIC_ROWS[@]}" ;;
     consumers) echo push queue-bound fifo fifo-window fifo-many idempotent pipelined ;;
     classic) echo classic-sends classic-transactions classic-timed classic-push classic-orderly classic-retries ;;
     grpc) echo grpc-transactions grpc-push ;;

@@ -13,18 +13,17 @@ suspended_at=0
 
 run_topics() {
   [ ${#topic_turns[@]} -gt 0 ] || return 0
-  local row round cluster key seconds=${turn_seconds:-5}
+  local row cluster key seconds=${turn_seconds:-5}
   local -A generators=()
   # RocketMQ comes last, because its idle CPU would slow the others' start.
   for cluster in raftmq kafka rocketmq-master; do
     [[ " ${topic_turns[*]}" != *" $cluster."* ]] || start_for_topics "$cluster"
   done
   echo "many topics: the clusters alternate turn by turn, and are suspended during each other's turns" >>"$out/settings"
-  warm_up_topics
-  for ((round = 1; round <= rounds; round++)); do
-    for row in "${REPEATED_TOPIC_ROWS[@]}"; do take_turns "$row" "$round" "$seconds" "${topic_turns[$row]:-}"; done
-  done
+  measure_rows "$seconds" "${REPEATED_TOPIC_ROWS[@]}"
   take_turns idle "$rounds" "$seconds" "${topic_turns[idle]:-}"
+  # After its first transactions, RocketMQ 5.5.0 keeps a core busy in TransactionalOpBatchService. That would slow its other rows.
+  measure_rows "$seconds" live-transactions
   resume_all
   for cluster in $started; do [ "$cluster" = raftmq ] || stop "$cluster" || true; done
   for row in "${LAST_TOPIC_ROWS[@]}"; do take_turns "$row" "$rounds" "$seconds" "${topic_turns[$row]:-}"; done
@@ -52,16 +51,25 @@ start_for_topics() {
   done
 }
 
-# The rows share the warm-up time equally. Those that run only once use the code paths of live-paced.
+# usage: measure_rows SECONDS ROW...
+measure_rows() {
+  local row round
+  warm_up_topics "${@:2}"
+  for ((round = 1; round <= rounds; round++)); do
+    for row in "${@:2}"; do take_turns "$row" "$round" "$1" "${topic_turns[$row]:-}"; done
+  done
+}
+
+# usage: warm_up_topics ROW... All selected rows share the warm-up time equally. Those that run only once use the code paths of live-paced.
 warm_up_topics() {
   local row pass passes warm=${RAFTMQ_BENCH_WARM_S:-120}
   local -A warmed=()
   for row in "${LAST_TOPIC_ROWS[@]}" idle; do [ -z "${topic_turns[$row]:-}" ] || warmed["live-paced"]=${topic_turns[$row]}; done
-  for row in "${REPEATED_TOPIC_ROWS[@]}"; do [ -z "${topic_turns[$row]:-}" ] || warmed[$row]=${topic_turns[$row]}; done
+  for row in "${REPEATED_TOPIC_ROWS[@]}" live-transactions; do [ -z "${topic_turns[$row]:-}" ] || warmed[$row]=${topic_turns[$row]}; done
   warm=$(((warm + ${#warmed[@]} - 1) / ${#warmed[@]}))
   passes=$(((warm + MAX_WARM_UP_TURN_SECONDS - 1) / MAX_WARM_UP_TURN_SECONDS))
   for ((pass = 0; pass < passes; pass++)); do
-    for row in "${REPEATED_TOPIC_ROWS[@]}"; do take_turns "$row" 0 $((warm / passes)) "${warmed[$row]:-}"; done
+    for row in "$@"; do take_turns "$row" 0 $((warm / passes)) "${warmed[$row]:-}"; done
   done
 }
 

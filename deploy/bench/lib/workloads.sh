@@ -7,12 +7,23 @@
 # when idle, so each of its clusters has the machine alone.
 run_workloads() {
   rm -f "$out/warm-up.jsonl"
+  warn_of_transactions
   run_topics
   alternate baseline raftmq kafka
   alternate rocketmq
   alternate rocketmq-sync
   alternate loops-1 loops-16
   alternate sites
+}
+
+warn_of_transactions() {
+  local cluster key rows
+  for cluster in rocketmq rocketmq-sync; do
+    rows=
+    for key in $(generators_of "$cluster"); do rows+=${rows:+,}${rows_of[$key]}; done
+    [[ $rows == *transactions* && $rows == *,* ]] || continue
+    echo "unfair to $cluster: after transactions it keeps a core busy, which slows its other rows. Measure those in a separate run" >>"$out/settings"
+  done
 }
 
 # Starts and warms up those of these clusters that have rows, one after another, runs their rounds in rotation, and stops them.
