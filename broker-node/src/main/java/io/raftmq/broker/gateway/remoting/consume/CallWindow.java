@@ -5,12 +5,15 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Limits the calls in flight. The others wait in order, and fail if their turn comes too late. Thread-safe. */
+/** Limits the calls in flight. The others wait in order, and fail if too many wait or their turn comes too late. Thread-safe. */
 final class CallWindow {
+    static final int MAX_WAITING = 65_536;
+
     private final Executor loop;
     private final int size;
     private final Duration maxWait;
@@ -40,6 +43,10 @@ final class CallWindow {
                         },
                         loop);
         loop.execute(() -> {
+            if (waiting.size() >= MAX_WAITING) {
+                result.completeExceptionally(new RejectedExecutionException("too many calls are waiting"));
+                return;
+            }
             waiting.add(turn);
             startNext();
         });

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param locks the holder of each filter's lock
  * @param broadcasters the hash codes of the ids of the broadcasting clients that have read this queue
  * @param verified hashes of the clients that have pulled from a valid position since a recent recovery
- * @param sendBacks recorded only in a cluster with a standby site
+ * @param sendBacks where the group's retries and dead letters of this queue were stored
  * @param positions stored beside the note, whose format is that of release 0.3.0 and gets no further marks
  */
 public record ClassicMarks(

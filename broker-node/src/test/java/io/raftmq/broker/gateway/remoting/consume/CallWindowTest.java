@@ -43,6 +43,16 @@ class CallWindowTest {
         assertThat(results.subList(2, results.size())).allMatch(CompletableFuture::isCompletedExceptionally);
     }
 
+    @Test
+    void aFullQueueRefusesCallsUntilOneEnds() {
+        assertThat(submit(2 + CallWindow.MAX_WAITING)).noneMatch(CompletableFuture::isDone);
+        assertThat(submit(1).get(0)).isCompletedExceptionally();
+
+        started.get(0).complete("stored");
+        assertThat(submit(1).get(0)).isNotDone();
+        assertThat(started).hasSize(3);
+    }
+
     private List<CompletableFuture<String>> submit(int calls) {
         var results =
                 Stream.generate(() -> window.submit(this::start)).limit(calls).toList();
