@@ -90,7 +90,6 @@ import io.raftmq.store.raft.RaftStoreOptions;
 import io.raftmq.store.threads.Periodic;
 import io.raftmq.store.transport.net.PeerLocations;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -309,7 +308,6 @@ final class NodeAssembly {
                         .nodeAt(peer)
                         .filter(node -> !network.server().serving().mayPeerLead(node.id()))
                         .isPresent()),
-                Duration.ofMillis(config.startupValues().number(Setting.LEADER_WARM_UP)),
                 quarantine,
                 meta::image,
                 freshness::isFresh,

@@ -48,7 +48,6 @@ import io.raftmq.store.commitlog.api.CommitLogOptions;
 import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.raft.RaftStoreOptions;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -139,7 +138,6 @@ class ErasureTest {
                 new PartitionReports(NODE, () -> 0, gateway, timer),
                 new DiskWatch(new FileSystemSpace(dir), config.storage(), store::stats, () -> 0, () -> 0),
                 PeerSpace.AMPLE,
-                Duration.ZERO,
                 new Quarantine(NODE, store::localGroups, () -> image),
                 () -> image,
                 () -> true,

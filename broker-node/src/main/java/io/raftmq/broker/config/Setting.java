@@ -686,13 +686,6 @@ public enum Setting {
             "Maximum rate at which a node copies existing data to new replicas (moves, drains,"
                     + " rebuilds), across all partitions. New messages and voters that are catching up are not"
                     + " throttled. 0: unlimited."),
-    LEADER_WARM_UP(
-            "leader.warm-up",
-            ValueKind.DURATION,
-            "1m",
-            0,
-            3_600_000,
-            "The period over which this node, while it takes traffic, returns leaderships to a restarted node. 0: at once."),
     PARTITION_REBUILD_AFTER(
             "partition.rebuild-after",
             ValueKind.DURATION,

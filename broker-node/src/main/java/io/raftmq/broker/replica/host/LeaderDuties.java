@@ -8,7 +8,6 @@ import io.raftmq.broker.replica.runtime.Partitions;
 import io.raftmq.broker.replica.runtime.Retentions;
 import io.raftmq.broker.replica.runtime.Subscribers;
 import io.raftmq.meta.model.MetadataImage;
-import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.placement.LeaderBalance;
 import io.raftmq.store.GroupId;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * What this node does for the partitions it leads, besides serving: reports them, leads them to the membership that the
@@ -33,7 +31,6 @@ final class LeaderDuties {
     private final int nodeId;
     private final Partitions partitions;
     private final PeerSpace peers;
-    private final WarmUps warmUps;
     private final MembershipMover mover;
     private final DeletedGroups deletedGroups = new DeletedGroups();
     private final SubscribedGroups subscribed = new SubscribedGroups();
@@ -45,12 +42,7 @@ final class LeaderDuties {
     private List<LeaderBalance.Transfer> transfers = List.of();
 
     LeaderDuties(
-            int nodeId,
-            Partitions partitions,
-            PartitionReports reports,
-            PeerSpace peers,
-            WarmUps warmUps,
-            LongSupplier monotonicNanos) {
+            int nodeId, Partitions partitions, PartitionReports reports, PeerSpace peers, LongSupplier monotonicNanos) {
 
         this.nodeId = nodeId;
         this.partitions = partitions;
@@ -61,7 +53,6 @@ final class LeaderDuties {
             }
         });
         this.peers = peers;
-        this.warmUps = warmUps;
 
         this.monotonicNanos = monotonicNanos;
     }
@@ -121,11 +112,6 @@ final class LeaderDuties {
         attempts.forget(id -> partitions.get(id) == null);
         long now = monotonicNanos.getAsLong();
         List<LeaderBalance.Transfer> due = transfers(image);
-        warmUps.update(
-                image.nodes().values().stream().collect(Collectors.toMap(Node::peer, Node::epoch, Math::max)),
-                peers::mayLead,
-                due,
-                now);
         if (!round.tryBegin(due.stream().map(LeaderBalance.Transfer::group), now)) {
             return true;
         }
@@ -139,7 +125,6 @@ final class LeaderDuties {
             RaftGroup group = runtime == null ? null : runtime.group();
             if (runtime != null
                     && group != null
-                    && !warmUps.delays(transfer, now)
                     && group.isLeader()
                     && group.lag(transfer.to()).map(lag -> lag <= TRANSFER_LAG).orElse(false)
                     && group.hasSteadyDisk(transfer.to())

@@ -101,7 +101,6 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
             PartitionReports reports,
             DiskWatch disk,
             PeerSpace peers,
-            Duration warmUp,
             Quarantine quarantine,
             Supplier<MetadataImage> image,
             BooleanSupplier imageIsFresh,
@@ -111,11 +110,7 @@ public final class PartitionHost implements PartitionEvents, AutoCloseable {
         this.nodeId = nodeId;
         this.services = services;
         this.partitions = partitions;
-        WarmUps warmUps = new WarmUps(
-                warmUp,
-                services.counters()::storedMessages,
-                services.monotonicNanos().getAsLong());
-        this.duties = new LeaderDuties(nodeId, partitions, reports, peers, warmUps, services.monotonicNanos());
+        this.duties = new LeaderDuties(nodeId, partitions, reports, peers, services.monotonicNanos());
         this.firstCatchUp = new FirstCatchUp(services.monotonicNanos());
         this.firstLeaders = new FirstLeaders(services.monotonicNanos());
         this.availability = new Availability(self, partitions, image, () -> store.group(GroupId.METADATA));
