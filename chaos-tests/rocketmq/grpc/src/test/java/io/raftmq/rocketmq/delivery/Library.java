@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
+import org.apache.rocketmq.client.apis.consumer.FilterExpressionType;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.MessageSelector;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.impl.MQClientManager;
@@ -37,7 +39,12 @@ public enum Library {
         @Override
         public AutoCloseable start(Site site, Member member) throws Exception {
             Map<String, FilterExpression> filters = new HashMap<>();
-            member.subscriptions().forEach((topic, tags) -> filters.put(topic, new FilterExpression(tags)));
+            member.subscriptions()
+                    .forEach((topic, filter) -> filters.put(
+                            topic,
+                            filter.startsWith(SQL)
+                                    ? new FilterExpression(filter.substring(SQL.length()), FilterExpressionType.SQL92)
+                                    : new FilterExpression(filter)));
             return Fixture.PROVIDER
                     .newPushConsumerBuilder()
                     .setClientConfiguration(
@@ -84,6 +91,7 @@ public enum Library {
     };
 
     private static final int THREADS = 2;
+    private static final String SQL = "sql:";
 
     /** Returns when the library's own start has returned. Closing the result shuts the consumer down. */
     public abstract AutoCloseable start(Site site, Member member) throws Exception;
@@ -128,7 +136,12 @@ public enum Library {
         consumer.setPersistConsumerOffsetInterval(500);
         consumer.setAwaitTerminationMillisWhenShutdown(Site.TIMEOUT_MS);
         for (var subscription : member.subscriptions().entrySet()) {
-            consumer.subscribe(subscription.getKey(), subscription.getValue());
+            String filter = subscription.getValue();
+            if (filter.startsWith(SQL)) {
+                consumer.subscribe(subscription.getKey(), MessageSelector.bySql(filter.substring(SQL.length())));
+            } else {
+                consumer.subscribe(subscription.getKey(), filter);
+            }
         }
         synchronized (CLASSIC) {
             consumer.start();

@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 /**
  * One consumer of a group, in terms that every client library has.
  *
- * @param subscriptions a tag expression for each topic
+ * @param subscriptions for each topic, a tag expression, or {@code sql:} and a condition
  * @param id the client id, where the library lets an application choose it
  * @param listener takes a body, and returns whether it was processed
  */

@@ -89,7 +89,7 @@ public final class Site implements AutoCloseable {
         return nativeClient;
     }
 
-    DefaultMQProducer classicClient() {
+    public DefaultMQProducer classicClient() {
         return producer;
     }
 
