@@ -172,6 +172,34 @@ public interface Admin {
     }
 
     /**
+     * Makes a topic the parent of lite topics, or ends that. A parent takes only messages with a {@link Message.Builder#liteTopic}.
+     *
+     * @throws RaftMqException UNKNOWN_TOPIC, or FEATURE_LEVEL below feature level 5
+     */
+    default void setLiteTopics(String topic, boolean enabled) {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Returns whether a topic is the parent of lite topics. */
+    default boolean hasLiteTopics(String topic) {
+        return false;
+    }
+
+    /**
+     * Changes how a group reads lite topics. Bind a group before its first consumer starts.
+     *
+     * @throws RaftMqException INVALID_ARGUMENT, INVALID_NAME, or FEATURE_LEVEL below feature level 5
+     */
+    default void alterLiteSettings(String group, LiteGroupSettings change) {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Returns a group's lite settings, without nulls; empty unless it is bound to a topic. */
+    default Optional<LiteGroupSettings> liteSettings(String group) {
+        return Optional.empty();
+    }
+
+    /**
      * Returns a page of a group's dead letters, with their messages.
      *
      * @param after the previous page's {@link DeadLetterPage#next()}, or null for the first page

@@ -16,6 +16,7 @@ import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.HiddenRefusal;
+import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageTrace;
@@ -78,6 +79,7 @@ public final class ClusterAdmin implements Admin {
     private final ConfigCalls configs;
     private final MoveCalls moves;
     private final GroupCalls groups;
+    private final LiteSettingsCalls liteSettings;
     private final CurrentMessageCalls current;
     private final OffsetResets resets;
     private final GroupCopies copies;
@@ -106,6 +108,7 @@ public final class ClusterAdmin implements Admin {
         this.configs = new ConfigCalls(metadata);
         this.moves = new MoveCalls(metadata);
         this.groups = new GroupCalls(metadata, topics, new OffsetCalls(leaders, patience));
+        this.liteSettings = new LiteSettingsCalls(metadata, topics, groups);
         this.current = new CurrentMessageCalls(topics, groups, leaders, patience);
         this.resets = new OffsetResets(topics, groups, leaders, patience);
         this.copies = new GroupCopies(groups, topics, metadata, leaders, patience);
@@ -331,6 +334,26 @@ public final class ClusterAdmin implements Admin {
     @Override
     public List<HiddenRefusal> groupRefusals(String group) {
         return groups.refusals(group);
+    }
+
+    @Override
+    public void setLiteTopics(String topic, boolean enabled) {
+        liteSettings.setLiteTopics(topic, enabled);
+    }
+
+    @Override
+    public boolean hasLiteTopics(String topic) {
+        return liteSettings.hasLiteTopics(topic);
+    }
+
+    @Override
+    public void alterLiteSettings(String group, LiteGroupSettings change) {
+        liteSettings.alter(group, change);
+    }
+
+    @Override
+    public Optional<LiteGroupSettings> liteSettings(String group) {
+        return liteSettings.of(group);
     }
 
     @Override

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param choseThreeDays whether a dead letter retention of 3 days was set. Otherwise that stored value stands for the cluster's default
  */
 public record GroupAttributes(
+        LiteBinding lite,
         boolean paused,
         boolean broadcastDisabled,
         String toolFields,
         @Nullable Release defaults,
         boolean choseThreeDays) {
-    public static final GroupAttributes NONE = new GroupAttributes(false, false, "", null, false);
+    public static final GroupAttributes NONE = new GroupAttributes(LiteBinding.NONE, false, false, "", null, false);
 }

@@ -17,6 +17,16 @@ public final class GroupSettingsAnswers {
                 .setConsumeTimeoutMs(settings.consumeTimeoutMs())
                 .setDeadLetterRetentionMs(settings.deadLetterRetentionMs())
                 .setExpiredTo(settings.expiredTo());
+        LiteBinding lite = settings.attributes().lite();
+        if (!lite.equals(LiteBinding.NONE)) {
+            answer.getLiteBuilder()
+                    .setBindTopic(lite.topic())
+                    .setWildcard(lite.wildcard())
+                    .setExclusive(lite.exclusive())
+                    .setResetOnTakeover(lite.resetOnTakeover())
+                    .setResetOnUnsubscribe(lite.resetOnUnsubscribe())
+                    .setQuota(lite.quota());
+        }
         if (settings.attributes().paused()) {
             answer.setPaused(true);
         }

@@ -1,5 +1,7 @@
 package io.raftmq.meta.model;
 
+import io.raftmq.client.wire.LiteTopics;
+
 /**
  * A topic's permission, and what RocketMQ's tools have declared about it.
  *
@@ -17,4 +19,9 @@ public record TopicAttributes(
         boolean ordered,
         boolean dedupeRetries) {
     public static final TopicAttributes NONE = new TopicAttributes(false, false, 0, 0, "", false, false);
+
+    /** Whether its message groups are lite topics. */
+    public boolean isLite() {
+        return messageType.equals(LiteTopics.MESSAGE_TYPE);
+    }
 }

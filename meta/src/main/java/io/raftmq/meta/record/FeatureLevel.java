@@ -136,6 +136,9 @@ public final class FeatureLevel {
     /** From here on the namespaces of RocketMQ's gRPC clients can be kept apart. */
     public static final int NAMESPACES = 5;
 
+    /** From here on there are lite topics, and groups that subscribe to them. */
+    public static final int LITE = 5;
+
     /** From here on nodes can have a site, and a second site can keep standby copies. */
     public static final int SITES = 4;
 

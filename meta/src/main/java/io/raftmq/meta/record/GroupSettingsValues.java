@@ -4,9 +4,11 @@ import io.raftmq.client.wire.proto.ExpiredTo;
 import io.raftmq.client.wire.proto.WhenExhausted;
 import io.raftmq.meta.model.GroupAttributes;
 import io.raftmq.meta.model.GroupSettings;
+import io.raftmq.meta.model.LiteBinding;
 import io.raftmq.meta.model.Release;
 import io.raftmq.meta.model.RetryPolicy;
 import io.raftmq.meta.proto.GroupSettingsValue;
+import io.raftmq.meta.proto.LiteBindingValue;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -42,6 +44,16 @@ public final class GroupSettingsValues {
                 value.addPullTopics(topic);
             }
         });
+        LiteBinding lite = settings.attributes().lite();
+        if (!lite.equals(LiteBinding.NONE)) {
+            value.getLiteBuilder()
+                    .setTopic(lite.topic())
+                    .setWildcard(lite.wildcard())
+                    .setExclusive(lite.exclusive())
+                    .setResetOnTakeover(lite.resetOnTakeover())
+                    .setResetOnUnsubscribe(lite.resetOnUnsubscribe())
+                    .setQuota(lite.quota());
+        }
         return value.build();
     }
 
@@ -68,10 +80,21 @@ public final class GroupSettingsValues {
                 value.getFifo(),
                 popByTopic,
                 new GroupAttributes(
+                        value.hasLite() ? lite(value.getLite()) : LiteBinding.NONE,
                         value.getPaused(),
                         value.getBroadcastDisabled(),
                         value.getToolFields(),
                         value.getDefaultsLevel() == 0 ? null : Release.ofLevel(value.getDefaultsLevel()),
                         value.getChoseThreeDays()));
+    }
+
+    private static LiteBinding lite(LiteBindingValue value) {
+        return new LiteBinding(
+                value.getTopic(),
+                value.getWildcard(),
+                value.getExclusive(),
+                value.getResetOnTakeover(),
+                value.getResetOnUnsubscribe(),
+                value.getQuota());
     }
 }

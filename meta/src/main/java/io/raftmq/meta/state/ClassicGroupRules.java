@@ -48,6 +48,7 @@ final class ClassicGroupRules {
         if (known == null && request.hasMembers() && request.getSubscriptionsCount() == 0) {
             return Decision.unchanged(response);
         }
+        LiteGroupRules.checkClassic(name, image);
         ConsumerGroup group;
         if (known == null) {
             group = created(request, image);

@@ -53,6 +53,7 @@ final class GroupLimits {
                 change.getToolFields().matches("[ -~]{0,256}"),
                 "tool_fields must have at most 256 printable ASCII characters");
         return new GroupAttributes(
+                LiteGroupRules.changed(now.lite(), change.getLite()),
                 change.hasPaused() ? change.getPaused() : now.paused(),
                 change.hasBroadcastDisabled() ? change.getBroadcastDisabled() : now.broadcastDisabled(),
                 change.hasToolFields() ? change.getToolFields() : now.toolFields(),

@@ -59,6 +59,7 @@ final class GroupRules {
         Bounds.check(request.getRevision() >= 0, "revision must not be negative");
         Bounds.atMost("released partitions", request.getReleasedCount(), Bounds.MAX_PARTITIONS_PER_TOPIC);
         SortedMap<String, String> wanted = subscriptions(request, image);
+        LiteGroupRules.checkMember(name, request.getMode(), wanted, image);
         SortedSet<String> others = memory.members().live(name, now);
         boolean live = others.remove(member);
         if (request.getIdle()

@@ -31,6 +31,7 @@ final class GroupSettingsRules {
         if (wanted.attributes().defaults() != null) {
             Bounds.level("choosing a group's defaults", FeatureLevel.GROUP_DEFAULTS, image);
         }
+        LiteGroupRules.checkChange(name, wanted.attributes(), image);
         if (wanted.fifo()) {
             Bounds.level("storing a group's FIFO flag", FeatureLevel.TAKEOVER, image);
         }

@@ -78,6 +78,12 @@ final class TopicLimits {
         if (attributes.equals(TopicAttributes.NONE)) {
             return;
         }
+        if (attributes.isLite()) {
+            Bounds.level("a topic with lite topics", FeatureLevel.LITE, image);
+            Bounds.check(
+                    !SystemTopic.holdsCopies(topic),
+                    "topic " + topic + " cannot have lite topics, because it stores a group's failed messages");
+        }
         if (attributes.dedupeRetries()) {
             Bounds.level("dedupe_retries", FeatureLevel.RETRY_KEYS, image);
             Bounds.check(
