@@ -214,7 +214,7 @@ describe('rocketmq-client-nodejs', { concurrency: true }, () => {
     });
 
     await assert.rejects(producer.send(clients.message('x', { tag: 'a|b' })), { code: Code.ILLEGAL_MESSAGE_TAG });
-    await assert.rejects(producer.send(clients.message('x', { liteTopic: 'lite' })), { code: Code.NOT_IMPLEMENTED });
+    await assert.rejects(producer.send(clients.message('x', { liteTopic: 'lite' })), { code: Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE });
     await assert.rejects(lite.startup(), error => error.cause.code === Code.NOT_IMPLEMENTED);
   });
 });

@@ -160,7 +160,7 @@ class GrpcProtocolTest {
         assertThat(send(each -> each.addAllKeys(Collections.nCopies(17, "k k"))))
                 .isEqualTo(Code.ILLEGAL_MESSAGE_KEY);
         assertThat(send(each -> each.setPriority(-1))).isEqualTo(Code.BAD_REQUEST);
-        assertThat(send(each -> each.setLiteTopic("lite"))).isEqualTo(Code.NOT_IMPLEMENTED);
+        assertThat(send(each -> each.setLiteTopic("lite"))).isEqualTo(Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE);
         assertThat(send(each -> each.setBodyEncoding(Encoding.GZIP))).isEqualTo(Code.MESSAGE_CORRUPTED);
         assertThat(send(each -> each.setDeliveryTimestamp(ProtoTimes.timestamp(Long.MAX_VALUE))))
                 .isEqualTo(Code.ILLEGAL_DELIVERY_TIME);

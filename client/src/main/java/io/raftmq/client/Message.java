@@ -1,5 +1,6 @@
 package io.raftmq.client;
 
+import io.raftmq.client.wire.LiteTopics;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +52,10 @@ public final class Message {
         properties = builder.properties.isEmpty()
                 ? Collections.emptyMap() // unlike Map.of(), it answers without hashing
                 : Collections.unmodifiableMap(new LinkedHashMap<>(builder.properties));
-        messageGroup = builder.messageGroup;
+        messageGroup = builder.messageGroup != null ? builder.messageGroup : builder.liteTopic;
+        Checks.require(
+                builder.liteTopic == null || builder.liteTopic.equals(messageGroup),
+                "a message cannot have both a lite topic and another message group");
         partitionKey = builder.partitionKey;
         partition = builder.partition;
         flag = builder.flag;
@@ -209,6 +213,7 @@ public final class Message {
         private List<String> keys = List.of();
         private Map<String, String> properties = Map.of();
         private @Nullable String messageGroup;
+        private @Nullable String liteTopic;
         private @Nullable String partitionKey;
         private @Nullable String uniqueId;
         private int partition = -1;
@@ -272,6 +277,20 @@ public final class Message {
         public Builder messageGroup(@Nullable String value) {
             messageGroup = value;
             return this;
+        }
+
+        /**
+         * Sends the message to a lite topic of its topic, which must have lite topics. The name becomes its message group.
+         *
+         * @param value 1 to 64 letters, digits, {@code -} or {@code _}
+         */
+        public Builder liteTopic(String value) {
+            String problem = LiteTopics.problem(Checks.notNull(value, "liteTopic"));
+            if (problem != null) {
+                throw new IllegalArgumentException(problem);
+            }
+            liteTopic = value;
+            return property(LiteTopics.PROPERTY, value);
         }
 
         public Builder partitionKey(@Nullable String value) {

@@ -141,4 +141,31 @@ class LeaseTermsTest {
         p.now += 60_000;
         assertThat(receive(LeaseTerms.TERMS_DEFAULT, false).leases()).hasSize(1);
     }
+
+    @Test
+    void aSuspensionHoldsUpTheLaneAndIsNoAttemptAlsoForTheNextLeader() {
+        allowAttempts(1);
+        p.produce(2);
+        for (int round = 0; round < 3; round++) {
+            LeasedRun head = receive(LeaseTerms.TERMS_DEFAULT, true).leases().get(0);
+            assertThat(head)
+                    .extracting(LeasedRun::firstOffset, LeasedRun::attempt)
+                    .containsExactly(0L, 1);
+            for (int ms : new int[] {50, 30_000}) {
+                ChangeInvisibleRequest suspend = ChangeInvisibleRequest.newBuilder()
+                        .setGroup(GROUP)
+                        .addRuns(TestPartition.run(0, 1, head.leaseId()))
+                        .setInvisibleMs(ms)
+                        .setSuspend(true)
+                        .build();
+                assertThat(p.committed(p.leader.decideChangeInvisible(suspend, p.now)))
+                        .containsExactly(0);
+            }
+            p.leaderChange();
+            p.now += 29_999;
+            assertThat(receive(LeaseTerms.TERMS_DEFAULT, true).leases()).isEmpty();
+            p.now++;
+        }
+        assertThat(letters()).isEmpty();
+    }
 }

@@ -133,6 +133,12 @@ final class ProduceCommand implements Callable<Integer> {
     private @Nullable String messageGroup;
 
     @Option(
+            names = "--lite-topic",
+            paramLabel = "NAME",
+            description = "Lite topic for every message, in a topic with --lite")
+    private @Nullable String liteTopic;
+
+    @Option(
             names = "--priority",
             description = "Priority from 0 (the default) to 9; within a partition, higher priorities are delivered"
                     + " first")
@@ -286,6 +292,7 @@ final class ProduceCommand implements Callable<Integer> {
         Optional.ofNullable(tag).ifPresent(message::tag);
         Optional.ofNullable(uniqueId).ifPresent(message::uniqueId);
         Optional.ofNullable(messageGroup).ifPresent(message::messageGroup);
+        Optional.ofNullable(liteTopic).ifPresent(message::liteTopic);
         Optional.ofNullable(priority).ifPresent(message::priority);
         keys.forEach(message::key);
         properties.forEach(message::property);

@@ -5,6 +5,7 @@ import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.client.wire.MessageKeys;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;
@@ -71,6 +72,16 @@ public final class MessageSender {
                         : CompletableFuture.completedFuture(result));
     }
 
+    private static void checkLiteTopics(Send send) {
+        for (MessageRecord message : send.messages()) {
+            String problem = LiteTopics.sendProblem(
+                    message.messageGroup(), send.partition(), send.topic().firstPartitions());
+            if (problem != null) {
+                throw new CallFailedException(ErrorCode.INVALID_ARGUMENT, problem);
+            }
+        }
+    }
+
     private SendQueues shard(long topicUid, int partition) {
         return shards.get(Math.floorMod(topicUid + partition, shards.size()));
     }
@@ -86,6 +97,9 @@ public final class MessageSender {
         }
         if (send.messages().isEmpty()) {
             throw new CallFailedException(ErrorCode.INVALID_ARGUMENT, "a send needs at least one message");
+        }
+        if (topic.config().attributes().isLite()) {
+            checkLiteTopics(send);
         }
         BatchKind kind = BatchKind.of(send.messages().get(0));
         int total = 0;

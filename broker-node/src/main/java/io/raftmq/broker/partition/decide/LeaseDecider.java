@@ -40,7 +40,8 @@ final class LeaseDecider {
     private enum Wish {
         RENEW,
         FAIL,
-        RETURN
+        RETURN,
+        SUSPEND
     }
 
     private final Pipeline pipeline;
@@ -106,7 +107,7 @@ final class LeaseDecider {
     }
 
     Decision<List<Integer>> decideChange(ChangeInvisibleRequest request, long nowMs) {
-        Wish wish = request.getFailed() ? Wish.FAIL : request.getInvisibleMs() == 0 ? Wish.RETURN : Wish.RENEW;
+        Wish wish = wish(request);
         int least = wish == Wish.RENEW ? Checks.MIN_INVISIBLE_MS : 0;
         Decision.Refused<List<Integer>> refused = Checks.first(
                 pipeline.refused(),
@@ -145,12 +146,30 @@ final class LeaseDecider {
         }
         List<OffsetRange> ranges = new ArrayList<>();
         changed.forEach(part -> add(part.first(), part.count(), ranges));
+        // The entry's time may be a little earlier than now, which must not shorten a suspension.
+        int delayMs = request.getInvisibleMs() + (wish == Wish.SUSPEND ? (int) Math.max(0, nowMs - time) : 0);
+        if (wish == Wish.SUSPEND) {
+            failures.suspects().clear(group.number(), changed);
+            if (!changed.stream().allMatch(Run::leased)) {
+                // A release changes only leased messages, so this moves the end of an earlier suspension.
+                pipeline.append(
+                        new ChangeVisibility(group.number(), Why.RENEWED, delayMs, relative(ranges, group.cursor())),
+                        time);
+            }
+        }
         ChangeVisibility record = new ChangeVisibility(
                 group.number(),
                 wish == Wish.RENEW ? Why.RENEWED : Why.RELEASED,
-                request.getInvisibleMs(),
+                delayMs,
                 relative(ranges, group.cursor()));
         return new Decision.Await<>(pipeline.append(record, time), results);
+    }
+
+    private static Wish wish(ChangeInvisibleRequest request) {
+        if (request.getFailed()) {
+            return Wish.FAIL;
+        }
+        return request.getSuspend() ? Wish.SUSPEND : request.getInvisibleMs() == 0 ? Wish.RETURN : Wish.RENEW;
     }
 
     private static Failure failure(ChangeInvisibleRequest request) {
@@ -223,13 +242,14 @@ final class LeaseDecider {
         if (claim == null) {
             return ErrorCode.LEASE_EXPIRED.id();
         }
-        boolean foreign =
-                claim.foreign() || (wish == Wish.RENEW && !claim.lost().isEmpty());
+        boolean foreign = claim.foreign()
+                || ((wish == Wish.RENEW || wish == Wish.SUSPEND)
+                        && !claim.lost().isEmpty());
         for (Run part : claim.held()) {
             if (part.ackDeferred()) {
                 continue; // like any acknowledged message
             }
-            if (part.leased() || wish == Wish.FAIL) {
+            if (part.leased() || wish == Wish.FAIL || wish == Wish.SUSPEND) {
                 changed.add(part);
             } else if (wish == Wish.RENEW) {
                 foreign = true;

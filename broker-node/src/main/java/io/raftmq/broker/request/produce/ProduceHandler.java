@@ -72,6 +72,9 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
         CheckedBatch batch;
         try {
             CheckedBatch sent = CheckedBatch.check(call.payload().nioBuffer(), maxMessageBytes(topic, request));
+            if (topic != null && topic.config().attributes().isLite()) {
+                LiteBatches.check(sent, topic, request.getPartition());
+            }
             CheckedBatch marked = retry
                     ? CopyBatches.marked(
                             sent, call.caller().session().principal(), request.getTopicUid(), partitions.image())

@@ -7,6 +7,7 @@ import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.GroupSettings;
@@ -36,8 +37,9 @@ final class CopiedSettings {
         }
         if (target.featureLevel() >= FeatureLevel.ATTRIBUTES) {
             String type = attributes.path("message.type").asText();
-            change.setOrdered(config.path("order").asBoolean())
-                    .setMessageType(TopicDeclaration.MESSAGE_TYPES.contains(type) ? type : "");
+            // The mirror keeps each message in its queue, which a parent of lite topics would refuse.
+            boolean copied = TopicDeclaration.MESSAGE_TYPES.contains(type) && !type.equals(LiteTopics.MESSAGE_TYPE);
+            change.setOrdered(config.path("order").asBoolean()).setMessageType(copied ? type : "");
         }
         target.call(
                 ApiKey.ALTER_TOPIC,

@@ -59,6 +59,11 @@ final class GroupMove {
         if (settings == null) {
             throw new MigrationException("RocketMQ has no such group; raftmq migrate plan lists its groups");
         }
+        if (settings.config().path("attributes").has("lite.bind.topic")) {
+            throw new MigrationException(
+                    "its positions in lite topics cannot be translated. Let it drain them in RocketMQ,"
+                            + " and create it here with raftmq group alter --lite-bind-topic");
+        }
         requireStopped();
         SourceOffsets offsets = new SourceOffsets(source);
         SortedSet<String> topics = topics(offsets);

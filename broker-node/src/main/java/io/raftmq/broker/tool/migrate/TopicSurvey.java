@@ -1,5 +1,6 @@
 package io.raftmq.broker.tool.migrate;
 
+import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.text.Counts;
@@ -25,6 +26,7 @@ record TopicSurvey(
         long messages,
         long toCopy,
         Map<Integer, Long> bytes,
+        boolean hasLiteTopics,
         @Nullable String keyChange) {
     private static final int SAMPLES = 8;
     private static final int SAMPLE_MESSAGES = 16;
@@ -39,6 +41,7 @@ record TopicSurvey(
         long toCopy = 0;
         Map<Integer, Long> bytes = new HashMap<>();
         boolean messageGroups = false;
+        boolean liteTopics = false;
         for (SourceQueue queue : route.queues()) {
             long start = source.start(topic, queue);
             long end = source.end(topic, queue);
@@ -46,11 +49,12 @@ record TopicSurvey(
             messages += end - start;
             toCopy += Math.max(0, end - from);
             bytes.put(Objects.requireNonNull(assignment.get(queue)), estimate(source, topic, queue, from, end));
-            messageGroups = messageGroups
-                    || (start < end
-                            && sample(source, topic, queue, Math.max(start, end - SAMPLE_MESSAGES), SAMPLE_MESSAGES)
-                                    .stream()
-                                    .anyMatch(copy -> copy.messageGroup() != null));
+            if (!messageGroups && start < end) {
+                for (var copy : sample(source, topic, queue, Math.max(start, end - SAMPLE_MESSAGES), SAMPLE_MESSAGES)) {
+                    messageGroups |= copy.messageGroup() != null;
+                    liteTopics |= copy.properties().containsKey(LiteTopics.PROPERTY);
+                }
+            }
         }
         int partitions = Math.max(
                 assignment.size(), layout.links().size() + layout.free().size());
@@ -61,6 +65,7 @@ record TopicSurvey(
                 messages,
                 toCopy,
                 bytes,
+                liteTopics,
                 SystemTopic.groupOf(topic) != null ? null : keyChange(route, assignment, partitions, messageGroups));
     }
 
@@ -116,6 +121,11 @@ record TopicSurvey(
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         String topic = "topic " + layout.topic();
+        if (hasLiteTopics) {
+            warnings.add(topic
+                    + " has lite topics, and their subscribers will not get the copies. Let them drain it in RocketMQ,"
+                    + " and run raftmq topic alter --lite here once the mirror has ended");
+        }
         if (keyChange != null) {
             warnings.add(
                     "keys of " + topic + " change their queue: " + keyChange

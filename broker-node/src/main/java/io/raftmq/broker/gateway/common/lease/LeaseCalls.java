@@ -37,6 +37,8 @@ public final class LeaseCalls {
         RENEW_REST,
         /** As RENEW, for one suspect that has reached the listener: if its prefetch lease expires now, the attempt has failed. */
         BEGIN,
+        /** Hides a message, and so holds up its message group, for the given time. It counts no attempt. */
+        SUSPEND,
         RETRY_AFTER,
         RETRY_BY_POLICY,
         DEAD_LETTER
@@ -151,7 +153,10 @@ public final class LeaseCalls {
                 .setNote(key.note)
                 .setInvisibleMs(key.invisibleMs)
                 .setRenewRest(key.kind == Kind.RENEW_REST)
-                .setFailed(key.kind != Kind.RENEW && key.kind != Kind.RENEW_REST && key.kind != Kind.BEGIN)
+                .setFailed(key.kind == Kind.RETRY_AFTER
+                        || key.kind == Kind.RETRY_BY_POLICY
+                        || key.kind == Kind.DEAD_LETTER)
+                .setSuspend(key.kind == Kind.SUSPEND)
                 .setAlone(key.kind == Kind.BEGIN)
                 .setByPolicy(key.kind == Kind.RETRY_BY_POLICY || key.kind == Kind.DEAD_LETTER)
                 .setReject(key.kind == Kind.DEAD_LETTER)

@@ -6,6 +6,7 @@ import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.FilterExpression;
 import io.raftmq.broker.gateway.grpc.proto.FilterType;
 import io.raftmq.broker.gateway.grpc.proto.Resource;
+import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.record.FeatureLevel;
@@ -22,6 +23,14 @@ public final class Names {
 
     public static String group(String group) {
         return checked(group, MAX_CHARS, "consumer group", Code.ILLEGAL_CONSUMER_GROUP);
+    }
+
+    public static void checkLiteTopic(String name) {
+        String problem = LiteTopics.problem(name);
+        if (problem != null) {
+            throw new StatusException(
+                    Code.ILLEGAL_LITE_TOPIC, StatusException.quote(name) + " is not valid: " + problem);
+        }
     }
 
     /** A checked name for a response, without whatever else the client put into it. */

@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.grpc.proto.Message;
 import io.raftmq.broker.gateway.grpc.proto.MessageType;
 import io.raftmq.broker.gateway.grpc.proto.SystemProperties;
 import io.raftmq.client.wire.BatchIndex;
+import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.client.wire.MessageKeys;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.MessageTraits;
@@ -54,7 +55,7 @@ public final class SentMessages {
                 body(message, maxBodyBytes),
                 emptyToNull(system.getTag()),
                 system.getKeysList().subList(0, Math.min(system.getKeysCount(), BatchIndex.MAX_KEYS)),
-                emptyToNull(system.getMessageGroup()),
+                emptyToNull(messageGroup(system)),
                 system.getMessageId(),
                 withKeys(properties(message), system.getKeysList()),
                 0,
@@ -67,10 +68,24 @@ public final class SentMessages {
                 MessageRecord.UNSET);
     }
 
+    public static boolean isLite(SystemProperties system) {
+        return system.getMessageType() == MessageType.LITE
+                || !system.getLiteTopic().isEmpty();
+    }
+
+    /** Empty if it has none. A lite topic is stored as the message group. */
+    public static String messageGroup(SystemProperties system) {
+        return isLite(system) ? system.getLiteTopic() : system.getMessageGroup();
+    }
+
     private static void check(SystemProperties system) {
-        if (system.getMessageType() == MessageType.LITE
-                || !system.getLiteTopic().isEmpty()) {
-            throw new StatusException(Code.NOT_IMPLEMENTED, "RaftMQ has no lite topics; use a message group");
+        if (isLite(system)) {
+            Names.checkLiteTopic(system.getLiteTopic());
+            if (!system.getMessageGroup().isEmpty() || system.getPriority() > 0) {
+                throw new StatusException(
+                        Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
+                        "a message with a lite topic cannot have a message group or a priority");
+            }
         }
         if (system.getMessageId().isEmpty() || system.getMessageId().length() > MAX_ID_CHARS) {
             throw new StatusException(
@@ -94,6 +109,10 @@ public final class SentMessages {
         Map<String, String> properties = message.getUserPropertiesMap();
         if (properties.containsKey("")) {
             throw new StatusException(Code.ILLEGAL_MESSAGE_PROPERTY_KEY, "a property's name must not be empty");
+        }
+        if (isLite(message.getSystemProperties())) {
+            properties = new LinkedHashMap<>(properties);
+            properties.put(LiteTopics.PROPERTY, message.getSystemProperties().getLiteTopic());
         }
         String trace = message.getSystemProperties().getTraceContext();
         if (trace.isEmpty()) {

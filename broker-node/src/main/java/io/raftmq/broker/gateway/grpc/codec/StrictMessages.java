@@ -83,6 +83,8 @@ public final class StrictMessages {
             return "DELAY";
         } else if (!system.getMessageGroup().isEmpty()) {
             return "FIFO";
+        } else if (SentMessages.isLite(system)) {
+            return "LITE";
         }
         return system.getMessageType() == MessageType.PRIORITY || system.getPriority() > 0 ? "PRIORITY" : "NORMAL";
     }

@@ -15,6 +15,7 @@ import io.raftmq.meta.model.Topic;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 /** Finds topics for a client, after checking its permission. Results complete on the client's event loop. */
 public final class Topics {
@@ -67,6 +68,31 @@ public final class Topics {
                 return existing(client, name);
             });
         });
+    }
+
+    /** A parent of lite topics is never created automatically. */
+    public static CompletableFuture<Topic> forLiteSend(Client client, String name) {
+        return requireSend(client, name)
+                .thenCompose(allowed -> liteParent(client, name, Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE));
+    }
+
+    /** Checks no permission. A refusal is confirmed with the metadata leader. */
+    public static CompletableFuture<Topic> liteParent(Client client, String name, Code otherwise) {
+        Function<MetadataImage, Optional<Topic>> find = image ->
+                image.topic(name).filter(topic -> topic.config().attributes().isLite());
+        return find.apply(client.image())
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> client.catchUp()
+                        .thenApply(image -> find.apply(image).orElseThrow(() -> notLite(image, name, otherwise))));
+    }
+
+    private static StatusException notLite(MetadataImage image, String name, Code code) {
+        return image.topic(name).isPresent()
+                ? new StatusException(
+                        code, "topic " + name + " has no lite topics; turn them on with raftmq topic alter --lite")
+                : new StatusException(
+                        Code.TOPIC_NOT_FOUND,
+                        "topic " + name + " does not exist; create it with raftmq topic create --lite");
     }
 
     private static CompletableFuture<Boolean> requireSend(Client client, String name) {

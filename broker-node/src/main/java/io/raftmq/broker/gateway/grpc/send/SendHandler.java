@@ -67,15 +67,17 @@ final class SendHandler {
         String name = rpc.client().names().topic(first.getTopic());
         for (Message other : messages.subList(1, messages.size())) {
             if (!rpc.client().names().unchecked(other.getTopic()).equals(name)
-                    || !other.getSystemProperties()
-                            .getMessageGroup()
-                            .equals(first.getSystemProperties().getMessageGroup())) {
+                    || !SentMessages.messageGroup(other.getSystemProperties())
+                            .equals(SentMessages.messageGroup(first.getSystemProperties()))) {
                 throw new StatusException(
-                        Code.BAD_REQUEST, "the messages of one send must have the same topic and message group");
+                        Code.BAD_REQUEST,
+                        "the messages of one send must have the same topic and message group or lite topic");
             }
         }
-        return Topics.forSend(rpc.client(), name)
-                .thenApply(topic -> admit(rpc.client(), topic, messages))
+        CompletableFuture<Topic> found = SentMessages.isLite(first.getSystemProperties())
+                ? Topics.forLiteSend(rpc.client(), name)
+                : Topics.forSend(rpc.client(), name);
+        return found.thenApply(topic -> admit(rpc.client(), topic, messages))
                 .thenCompose(topic -> records(rpc, topic, messages)
                         .thenCompose(records ->
                                 store(rpc, topic, records, terms(rpc.client(), topic, first, records.get(0)), 1)));

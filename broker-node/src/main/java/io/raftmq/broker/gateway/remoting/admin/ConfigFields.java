@@ -81,7 +81,11 @@ record ConfigFields(String subject, JsonNode json) {
     }
 
     RefusedException needsUpgrade(String what) {
-        return invalid(what + " needs feature level " + FeatureLevel.ATTRIBUTES
-                + "; upgrade all nodes, then run raftmq cluster alter --feature-level " + FeatureLevel.ATTRIBUTES);
+        return needsUpgrade(what, FeatureLevel.ATTRIBUTES);
+    }
+
+    RefusedException needsUpgrade(String what, int level) {
+        return invalid(what + " needs feature level " + level
+                + "; upgrade all nodes, then run raftmq cluster alter --feature-level " + level);
     }
 }

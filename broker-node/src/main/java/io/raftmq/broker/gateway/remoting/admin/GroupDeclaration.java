@@ -11,6 +11,7 @@ import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.GroupSettings;
+import io.raftmq.client.wire.proto.LiteSettings;
 import io.raftmq.meta.model.GroupAttributes;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
@@ -56,9 +57,11 @@ public final class GroupDeclaration {
         fields.require(
                 config.path("subscriptionDataSet").isEmpty(),
                 "subscriptionDataSet must be empty, because the consumers declare the subscriptions");
+        LiteSettings.Builder lite = LiteSettings.newBuilder();
         fields.attributes()
                 .forEach((key, value) -> fields.require(
-                        key.equals("priority.factor") && (value.isEmpty() || value.equals("100")),
+                        LiteAttributes.read(fields, key, value, lite)
+                                || (key.equals("priority.factor") && (value.isEmpty() || value.equals("100"))),
                         "the attribute " + RefusedException.quote(key + "=" + value) + " is not supported"));
         if (image.featureLevel() < FeatureLevel.ATTRIBUTES) {
             // mqadmin disables broadcasting by default, so that is refused only where it would have an effect.
@@ -70,6 +73,12 @@ public final class GroupDeclaration {
             }
         }
         GroupSettings.Builder change = settings(config, image.featureLevel()).setMaxAttempts(retries + 1);
+        if (!lite.build().equals(LiteSettings.getDefaultInstance())) {
+            if (image.featureLevel() < FeatureLevel.LITE) {
+                throw fields.needsUpgrade("a group for lite topics", FeatureLevel.LITE);
+            }
+            change.setLite(lite);
+        }
         if (GroupRetryPolicies.read(config).equals(GroupRetryPolicies.read(write(image, group)))) {
             change.clearRetry(); // tools are shown a rounded multiplier, which must not replace the real one
         }
@@ -121,6 +130,7 @@ public final class GroupDeclaration {
                     .properties()
                     .forEach(field -> config.putIfAbsent(field.getKey(), field.getValue()));
         }
+        LiteAttributes.write(attributes.lite(), config);
         GroupRetryPolicies.write(image.settingsOf(group).retry(), config);
         return config;
     }

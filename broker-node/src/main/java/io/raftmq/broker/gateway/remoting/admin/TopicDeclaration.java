@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.route.QueueCounts;
 import io.raftmq.broker.gateway.remoting.route.Topics;
+import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsChange change) {
     public static final List<String> MESSAGE_TYPES =
-            List.of("NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "MIXED", "UNSPECIFIED");
+            List.of("NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "LITE", "MIXED", "UNSPECIFIED");
 
     private static final long HOUR_MS = 3_600_000;
     private static final int READ_WRITE = QueueCounts.READABLE | QueueCounts.WRITABLE;
@@ -53,6 +54,9 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
                 .setWriteDisabled((queues.permission() & QueueCounts.WRITABLE) == 0)
                 .setOrdered(fields.flag("order", false));
         fields.attributes().forEach((key, value) -> attribute(fields, key, value, defaultRetentionMs, change));
+        if (featureLevel < FeatureLevel.LITE && change.getMessageType().equals(LiteTopics.MESSAGE_TYPE)) {
+            throw fields.needsUpgrade("message.type=LITE", FeatureLevel.LITE);
+        }
         if (featureLevel < FeatureLevel.ATTRIBUTES) {
             if (!queues.equals(QueueCounts.of(queues.read()))) {
                 throw fields.needsUpgrade("setting a permission other than 6, or unequal queue counts,");
@@ -101,6 +105,10 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
                 fields.require(value.matches("true|false|"), "dedupe.retries must be true or false");
                 change.setDedupeRetries(value.equals("true"));
             }
+            case "lite.topic.expiration" ->
+                fields.require(
+                        value.matches("-1|0|"),
+                        "lite.topic.expiration must be -1, because a lite topic lasts as long as its messages; set their retention with reserve.time");
             case "cleanup.policy" ->
                 fields.require(
                         value.isEmpty() || value.equals("DELETE"),

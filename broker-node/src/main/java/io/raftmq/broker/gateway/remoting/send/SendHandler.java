@@ -120,13 +120,13 @@ final class SendHandler implements CommandHandler {
         int partition = anyQueue ? ThreadLocalRandom.current().nextInt(topic.writeQueues()) : header.queueId();
         TransactionTerms terms = HalfMessages.terms(
                 header, () -> context.node().defaults().firstCheck(settings), settings.checkInterval());
-        Send send = new Send(
+        Send send = LiteSends.route(new Send(
                 topic,
                 partition,
                 records(exchange, header, topic, body, terms != null),
                 terms,
                 exchange.user(),
-                exchange.connection().clientId());
+                exchange.connection().clientId()));
         CopyRecorder recorder =
                 CopyRecorder.ofSend(context.node(), exchange, header).orElse(null);
         // Nobody repeats a one-way send, or learns that it has failed. But too many would block the connection.
@@ -161,6 +161,7 @@ final class SendHandler implements CommandHandler {
             if (SystemTopic.groupOf(header.topic()) != null) {
                 MessageFields.suspendDedupeKey(message.properties());
             }
+            LiteSends.setMessageGroup(topic, message.properties());
             MessageRecord record = MessageFields.toRecord(message, envelope, settings.delays(), now);
             if (header.batch() && BatchKind.of(record).isHeld()) {
                 throw new RefusedException(ResponseCode.MESSAGE_ILLEGAL, "a batch cannot contain delayed messages");

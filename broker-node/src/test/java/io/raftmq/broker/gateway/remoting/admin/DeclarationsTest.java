@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.client.wire.proto.LiteSettings;
 import io.raftmq.client.wire.proto.TopicSettings;
+import io.raftmq.meta.model.LiteBinding;
 import io.raftmq.meta.model.MetadataImage;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,7 @@ class DeclarationsTest {
                 "'attributes':'+reserve.time=3d'",
                 "'attributes':'+reserve.time'",
                 "'attributes':'+reserve.time=1,-reserve.time'",
+                "'attributes':'+lite.topic.expiration=60'",
                 "'attributes':'+unknown=1'"
             })
     void aTopicFieldThatCannotBeHonouredIsRefused(String field) {
@@ -104,5 +107,53 @@ class DeclarationsTest {
             assertThat(GroupDeclaration.settings(declared, 5).getBroadcastDisabled())
                     .isEqualTo(release.equals("0.3.0"));
         }
+    }
+
+    @Test
+    void liteAttributesAreReadAndShownAlike() throws Exception {
+        assertThat(TopicDeclaration.read(config("'attributes':'+message.type=LITE,+lite.topic.expiration=-1'"), 1, 5)
+                        .change()
+                        .getMessageType())
+                .isEqualTo("LITE");
+        LiteSettings set = lite(
+                config(
+                        "'attributes':'+lite.bind.topic=t,+lite.sub.model=Exclusive,+lite.sub.client.quota=7,"
+                                + "+lite.sub.reset.offset.exclusive=TRUE,-lite.sub.reset.offset.unsubscribe,+lite.sub.wildcard=*'"));
+        assertThat(set)
+                .isEqualTo(LiteSettings.newBuilder()
+                        .setBindTopic("t")
+                        .setExclusive(true)
+                        .setQuota(7)
+                        .setResetOnTakeover(true)
+                        .setResetOnUnsubscribe(false)
+                        .setWildcard(true)
+                        .build());
+
+        var shown = new ObjectMapper().createObjectNode();
+        LiteAttributes.write(new LiteBinding("t", true, true, true, false, 7), shown);
+        assertThat(lite(shown)).isEqualTo(set);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "model=exclusive",
+                "wildcard=false",
+                "client.quota=many",
+                "reset.offset.exclusive=1",
+                "client.max.event.cnt=9"
+            })
+    void aLiteAttributeThatCannotBeHonouredIsRefused(String attribute) {
+        assertThatThrownBy(() -> lite(config("'attributes':'+lite.sub." + attribute + "'")))
+                .isInstanceOf(RefusedException.class);
+    }
+
+    private static LiteSettings lite(JsonNode config) {
+        ConfigFields fields = new ConfigFields("group g", config);
+        LiteSettings.Builder change = LiteSettings.newBuilder();
+        fields.attributes()
+                .forEach((key, value) -> assertThat(LiteAttributes.read(fields, key, value, change))
+                        .isTrue());
+        return change.build();
     }
 }
