@@ -356,6 +356,17 @@ class AttributesTest {
     }
 
     @Test
+    void strictValidationHidesThePropertiesThatItWouldRefuse() throws Exception {
+        create("forwarded", 1);
+        ok(310, "properties=" + RemotingSamples.properties("PGROUP", "shop", "region", "eu"));
+        GrpcRequests calls = new GrpcRequests(name, name);
+        try (GrpcProbe grpc = new GrpcProbe(cluster.node(1), null)) {
+            assertThat(grpc.receive(calls.receive()).get(0).getUserPropertiesMap())
+                    .isEqualTo(Map.of("region", "eu"));
+        }
+    }
+
+    @Test
     void aGroupsRetryLimitAndBroadcastFlagApply() throws Exception {
         create("limited", 1);
         send(0);

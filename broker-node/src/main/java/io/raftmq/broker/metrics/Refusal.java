@@ -55,6 +55,7 @@ public record Refusal(
         SEND(
                 "The producer is not told, and does not retry. Use synchronous or asynchronous sends for messages that matter."),
         TRANSACTION("Keep a producer of the group running, so that it can answer the transaction's check."),
+        PROPERTY("The send is not refused. Change or remove the property; see docs/reference/rocketmq-properties.md."),
         INVALID("Correct the client's settings."),
         QUOTA("The client is slowed down. If that is not intended, raise the limit with raftmq quota set."),
         UNAVAILABLE("The client retries. If this lasts, check the nodes and the partitions' leaders.");

@@ -43,7 +43,8 @@ final class RefusalChecks {
 
     private static String problem(RefusalInfo row) {
         return row.getProtocol() + " client " + row.getClientId()
-                + (row.getGroup().isEmpty() ? "" : " of group " + row.getGroup()) + " was refused"
+                + (row.getGroup().isEmpty() ? "" : " of group " + row.getGroup())
+                + (row.getKind().equals("property") ? " used an unsupported property" : " was refused")
                 + (row.getTopic().isEmpty() ? "" : " on topic " + row.getTopic()) + " (count " + row.getCount()
                 + ", last " + row.getLastAgoMs() / 1_000 + "s ago): " + row.getReason();
     }

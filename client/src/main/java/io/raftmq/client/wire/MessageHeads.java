@@ -81,6 +81,10 @@ public final class MessageHeads {
         return field(FieldTag.UNIQUE_ID);
     }
 
+    public int priority() {
+        return find(FieldTag.PRIORITY, fieldsFrom) <= 0 ? 0 : (int) Varint.unzigzag(Varint.read(section));
+    }
+
     private @Nullable String field(int tag) {
         int length = find(tag, fieldsFrom);
         return length < 0 ? null : text(length);

@@ -1,7 +1,9 @@
 package io.raftmq.broker.gateway.grpc.codec;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.raftmq.broker.gateway.common.RocketMqProperty;
 import io.raftmq.broker.gateway.common.StoredRecord;
+import io.raftmq.broker.gateway.grpc.proto.DeadLetterQueue;
 import io.raftmq.broker.gateway.grpc.proto.Digest;
 import io.raftmq.broker.gateway.grpc.proto.DigestType;
 import io.raftmq.broker.gateway.grpc.proto.Encoding;
@@ -16,6 +18,7 @@ import io.raftmq.client.wire.ids.MessageIds;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Objects;
 
 /** Turns stored records into the messages that clients receive. Not thread-safe. */
@@ -68,8 +71,38 @@ public final class DeliveredMessages {
         if (record.priority() > 0) {
             system.setPriority(record.priority());
         }
-        String trace = record.properties().get(SentMessages.TRACE_PARENT);
-        return trace == null ? system : system.setTraceContext(trace);
+        if (!record.properties().isEmpty()) {
+            addFields(record.properties(), system);
+        }
+        return system;
+    }
+
+    /** The fields that RocketMQ's proxy reads from properties, which classic and migrated messages can have. */
+    private static void addFields(Map<String, String> properties, SystemProperties.Builder system) {
+        String trace = properties.getOrDefault(
+                SentMessages.TRACE_PARENT, properties.get(RocketMqProperty.TRACE_CONTEXT.key()));
+        if (trace != null) {
+            system.setTraceContext(trace);
+        }
+        String bornHost = properties.getOrDefault(RocketMqProperty.BORN_HOST.key(), "");
+        if (!bornHost.isBlank()) {
+            system.setBornHost(bornHost);
+        }
+        // A response is sorted by priority, which must not reorder a message group.
+        int priority = RocketMqProperty.priority(properties);
+        if (priority >= 0 && !system.hasPriority() && !system.hasMessageGroup()) {
+            system.setPriority(priority);
+        }
+        long dueMs = RocketMqProperty.number(properties.get(RocketMqProperty.TIMER_DUE.key()));
+        if (dueMs > 0 && !system.hasDeliveryTimestamp() && dueMs <= ProtoTimes.millis(system.getStoreTimestamp())) {
+            system.setDeliveryTimestamp(ProtoTimes.timestamp(dueMs));
+        }
+        String originTopic = properties.get(RocketMqProperty.DEAD_LETTER_TOPIC.key());
+        String originId = properties.get(RocketMqProperty.DEAD_LETTER_ID.key());
+        if (originTopic != null && originId != null) {
+            system.setDeadLetterQueue(
+                    DeadLetterQueue.newBuilder().setTopic(originTopic).setMessageId(originId));
+        }
     }
 
     public Message message(MessageRecord record, SystemProperties.Builder system) {
@@ -80,6 +113,9 @@ public final class DeliveredMessages {
                 .setBody(UnsafeByteOperations.unsafeWrap(record.body()));
         if (system.getKeysCount() > record.keys().size()) {
             message.removeUserProperties(MessageKeys.PROPERTY);
+        }
+        if (system.hasPriority()) {
+            message.removeUserProperties(RocketMqProperty.PRIORITY.key());
         }
         return message.build();
     }

@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.grpc.codec;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.broker.gateway.common.RocketMqProperty;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.Encoding;
 import io.raftmq.broker.gateway.grpc.proto.Message;
@@ -57,12 +58,14 @@ public final class SentMessages {
                 system.getKeysList().subList(0, Math.min(system.getKeysCount(), BatchIndex.MAX_KEYS)),
                 emptyToNull(messageGroup(system)),
                 system.getMessageId(),
-                withKeys(properties(message), system.getKeysList()),
+                withKeys(withLowestPriority(properties(message), system), system.getKeysList()),
                 0,
                 emptyToNull(system.getBornHost()),
                 deliverAt > 0 && !half ? deliverAt : MessageRecord.UNSET,
                 0,
-                Math.min(system.getPriority(), MessageTraits.MAX_PRIORITY),
+                system.getMessageGroup().isEmpty() && system.getLiteTopic().isEmpty()
+                        ? Math.min(system.getPriority(), MessageTraits.MAX_PRIORITY)
+                        : 0,
                 null,
                 0,
                 MessageRecord.UNSET);
@@ -121,6 +124,16 @@ public final class SentMessages {
         Map<String, String> traced = new LinkedHashMap<>(properties);
         traced.put(TRACE_PARENT, trace);
         return traced;
+    }
+
+    /** A record does not tell priority 0 from none, but consumers do. */
+    private static Map<String, String> withLowestPriority(Map<String, String> properties, SystemProperties system) {
+        if (system.getMessageType() != MessageType.PRIORITY || system.getPriority() != 0) {
+            return properties;
+        }
+        Map<String, String> all = new LinkedHashMap<>(properties);
+        all.put(RocketMqProperty.PRIORITY.key(), "0");
+        return all;
     }
 
     /** More keys than a record has room for are stored as a classic client's are. */

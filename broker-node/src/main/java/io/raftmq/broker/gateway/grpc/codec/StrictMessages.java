@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.grpc.codec;
 
+import io.raftmq.broker.gateway.common.RocketMqProperty;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.Message;
 import io.raftmq.broker.gateway.grpc.proto.MessageType;
@@ -17,14 +18,6 @@ public final class StrictMessages {
     private static final int MAX_GROUP_BYTES = 63;
     private static final long MAX_DELAY_MS = Duration.ofDays(1).toMillis();
     private static final Set<String> ANY_TYPE = Set.of("", "MIXED", "UNSPECIFIED");
-    private static final Set<String> RESERVED = Set.of("""
-            1ST_POP_TIME ARRIVE_TIME BORN_TIMESTAMP BUYER_ID CLUSTER CONSUME_START_TIME CORRECTION_FLAG CORRELATION_ID
-            DELAY DLQ_ORIGIN_MESSAGE_ID DLQ_ORIGIN_TOPIC DUP_INFO EXTEND_UNIQ_INFO INNER_MULTI_QUEUE_OFFSET INSTANCE_ID
-            KEYS MAX_OFFSET MAX_RECONSUME_TIMES MIN_OFFSET MQ2_FLAG MSG_REGION MSG_TYPE ORIGIN_MESSAGE_ID PGROUP POP_CK
-            POP_CK_OFFSET PUSH_REPLY_TIME REAL_QID REAL_TOPIC RECONSUME_TIME REPLY_TO_CLIENT RETRY_TOPIC TAGS
-            TIMER_DELAY_LEVEL TIMER_DELAY_MS TIMER_DELAY_SEC TIMER_DELIVER_MS TIMER_DEL_UNIQKEY TIMER_DEQUEUE_MS
-            TIMER_ENQUEUE_MS TIMER_OUT_MS TIMER_ROLL_TIMES TRACE_ON TRANSFER_FLAG TRAN_MSG TRAN_PREPARED_QUEUE_OFFSET
-            TTL UNIQ_KEY WAIT __BORNHOST __CRC32#""".split("\\s+", -1));
 
     private StrictMessages() {}
 
@@ -50,6 +43,15 @@ public final class StrictMessages {
                 "the topic takes " + topicType + " messages, not " + type);
     }
 
+    /** A delivered message without the reserved properties, so that a consumer can send it on. */
+    public static Message withoutReserved(Message message) {
+        Message.Builder visible = message.toBuilder();
+        message.getUserPropertiesMap().keySet().stream()
+                .filter(RocketMqProperty::isReserved)
+                .forEach(visible::removeUserProperties);
+        return visible.build();
+    }
+
     private static void checkProperties(Message message) {
         SystemProperties system = message.getSystemProperties();
         require(
@@ -60,7 +62,7 @@ public final class StrictMessages {
         for (Map.Entry<String, String> property : message.getUserPropertiesMap().entrySet()) {
             String name = property.getKey();
             require(
-                    !RESERVED.contains(name) && isPrintable(name) && isPrintable(property.getValue()),
+                    !RocketMqProperty.isReserved(name) && isPrintable(name) && isPrintable(property.getValue()),
                     Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
                     "the property " + StatusException.quote(name) + " is reserved, or has a control character");
             size += bytes(name) + bytes(property.getValue());

@@ -7,7 +7,9 @@ import io.raftmq.broker.gateway.grpc.codec.Handle;
 import io.raftmq.broker.gateway.grpc.codec.Namespaces;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
+import io.raftmq.broker.gateway.grpc.codec.StrictMessages;
 import io.raftmq.broker.gateway.grpc.proto.DeadLetterQueue;
+import io.raftmq.broker.gateway.grpc.proto.Message;
 import io.raftmq.broker.gateway.grpc.proto.ReceiveMessageResponse;
 import io.raftmq.broker.gateway.grpc.proto.SystemProperties;
 import io.raftmq.client.wire.proto.Lease;
@@ -28,7 +30,7 @@ record Delivery(List<byte[]> frames, BitSet lanes) {
     private static final Comparator<ReceiveMessageResponse> BY_PRIORITY = Comparator.comparingInt(
             each -> -each.getMessage().getSystemProperties().getPriority());
 
-    static Delivery of(ReceiveTerms terms, String namespace, Leased leased) {
+    static Delivery of(ReceiveTerms terms, String namespace, Leased leased, boolean strict) {
         Source source = leased.source();
         DeliveredMessages messages = new DeliveredMessages(terms.named(), source.topicUid(), source.partition());
         Handle.Kind kind = terms.isPush() ? Handle.Kind.PUSH_RECEIPT : Handle.Kind.SIMPLE_RECEIPT;
@@ -52,8 +54,9 @@ record Delivery(List<byte[]> frames, BitSet lanes) {
             if (system.hasMessageGroup()) {
                 delivery.lanes.set(index);
             }
+            Message message = messages.message(stored.message(), system);
             responses.add(ReceiveMessageResponse.newBuilder()
-                    .setMessage(messages.message(stored.message(), system))
+                    .setMessage(strict ? StrictMessages.withoutReserved(message) : message)
                     .build());
         });
         delivery.frames.add(OK);

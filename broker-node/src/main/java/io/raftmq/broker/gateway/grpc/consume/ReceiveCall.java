@@ -104,7 +104,8 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
     /** If this fails, the leases run out, and a corrupt batch ends as dead letters. */
     private CompletableFuture<Delivery> encode(Leased leased) {
         String namespace = rpc.client().names().namespace();
-        Supplier<Delivery> encode = () -> Delivery.of(terms, namespace, leased);
+        Supplier<Delivery> encode = () ->
+                Delivery.of(terms, namespace, leased, rpc.client().server().strict());
         CompletableFuture<Delivery> encoded = leased.isSmall()
                 ? CompletableFuture.supplyAsync(encode, Runnable::run)
                 : rpc.client().server().workers().run(encode, rpc.client().loop());

@@ -6,6 +6,7 @@ import io.raftmq.broker.config.SendSettings;
 import io.raftmq.broker.gateway.common.CheckTerms;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.GatewayServices;
+import io.raftmq.broker.gateway.common.IgnoredProperties;
 import io.raftmq.broker.gateway.common.LeaderWait;
 import io.raftmq.broker.gateway.common.MessageSender;
 import io.raftmq.broker.gateway.common.Send;
@@ -33,6 +34,7 @@ import io.raftmq.client.wire.proto.TransactionTerms;
 import io.raftmq.meta.model.Topic;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -138,7 +140,8 @@ final class SendHandler {
                 topic.name(),
                 asked > 0
                         ? asked
-                        : client.node().defaults().firstCheck(settings).toMillis(),
+                        : CheckTerms.firstCheckMs(
+                                record.properties(), client.node().defaults().firstCheck(settings)),
                 settings.checkInterval());
     }
 
@@ -158,6 +161,9 @@ final class SendHandler {
                 terms,
                 client.user(),
                 client.id());
+        if (attempt == 1) {
+            IgnoredProperties.report(client.node(), "grpc", asked, Map.of());
+        }
         if (idempotent.takes(rpc, asked)) {
             return idempotent.send(rpc, asked).thenApply(stored -> response(asked, stored));
         }

@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.codec;
 
 import io.raftmq.broker.access.DeniedOrigins;
 import io.raftmq.broker.config.DelayTable;
+import io.raftmq.broker.gateway.common.RocketMqProperty;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.CopyProperties;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Maps RocketMQ's message properties to the fields of a stored message and back, so that clients of both kinds see their own. */
 public final class MessageFields {
@@ -37,17 +39,8 @@ public final class MessageFields {
     /** Set when a timer is stored. As in RocketMQ, a delivered message that is sent on does not wait for its timer again. */
     private static final String TIMER_USED = "TIMER_OUT_MS";
 
-    /** Transport flags, and what a broker adds on delivery and a client may send back. */
-    private static final List<String> NOT_STORED = List.of(
-            "WAIT",
-            MIRRORED,
-            PulledFrom.PROPERTY,
-            TRANSACTION,
-            "CLUSTER",
-            "MSG_REGION",
-            "TRACE_ON",
-            "MIN_OFFSET",
-            "MAX_OFFSET");
+    /** These describe one copy of a message, and a client may send them back. */
+    private static final Set<String> NOT_STORED = Set.of(MIRRORED, PulledFrom.PROPERTY, TRANSACTION);
 
     private static final long FAR_AHEAD = Long.MAX_VALUE / 4_000;
 
@@ -63,8 +56,7 @@ public final class MessageFields {
 
     /** @throws RefusedException if a delay property is not a number */
     public static MessageRecord toRecord(SentMessage sent, Envelope envelope, DelayTable delays, long nowMs) {
-        Map<String, String> properties = new LinkedHashMap<>(sent.properties());
-        NOT_STORED.forEach(properties::remove);
+        Map<String, String> properties = storedProperties(sent);
         int level = envelope.half() ? 0 : delays.clamp(number(properties, DELAY));
         long deliverAt = envelope.half() ? MessageRecord.UNSET : deliveryTime(properties, level, delays, nowMs);
         if (level > 0) {
@@ -80,10 +72,15 @@ public final class MessageFields {
 
     /** A message that a RocketMQ broker has delivered. Its delay properties are kept as text, and have no effect. */
     public static MessageRecord toDeliveredRecord(SentMessage sent, long bornMs, String bornHost, int reconsumeTimes) {
-        Map<String, String> properties = new LinkedHashMap<>(sent.properties());
-        NOT_STORED.forEach(properties::remove);
+        Map<String, String> properties = storedProperties(sent);
         return record(
                 sent, new Envelope(bornMs, bornHost, reconsumeTimes, false), properties, MessageRecord.UNSET, 0, 0);
+    }
+
+    private static Map<String, String> storedProperties(SentMessage sent) {
+        Map<String, String> properties = new LinkedHashMap<>(sent.properties());
+        properties.keySet().removeIf(name -> NOT_STORED.contains(name) || RocketMqProperty.isRemoved(name));
+        return properties;
     }
 
     private static MessageRecord record(
@@ -97,6 +94,9 @@ public final class MessageFields {
         List<String> keys = takeKeys(properties);
         String messageGroup = properties.remove(SHARDING_KEY);
         String uniqueId = properties.remove(UNIQ_KEY);
+        if (envelope.half() || deliverAt != MessageRecord.UNSET || messageGroup != null) {
+            properties.remove(RocketMqProperty.PRIORITY.key()); // as in RocketMQ
+        }
         return new MessageRecord(
                 envelope.half() ? MessageRecord.HALF : 0,
                 envelope.bornMs(),
@@ -110,7 +110,7 @@ public final class MessageFields {
                 envelope.bornHost(),
                 deliverAt,
                 level,
-                0,
+                Math.max(0, RocketMqProperty.priority(properties)),
                 null,
                 Math.max(0, envelope.reconsumeTimes()),
                 MessageRecord.UNSET,
@@ -213,6 +213,10 @@ public final class MessageFields {
         }
         if (BatchKind.of(message) == BatchKind.HALF) {
             properties.put(TRANSACTION, "true");
+        }
+        // A classic producer's own text stays, since it may be above the highest priority.
+        if (message.priority() > 0 && message.priority() != RocketMqProperty.priority(message.properties())) {
+            properties.put(RocketMqProperty.PRIORITY.key(), Integer.toString(message.priority()));
         }
         if (message.properties().isEmpty()) {
             return properties;

@@ -9,6 +9,7 @@ import io.raftmq.broker.gateway.remoting.route.Routes;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.proto.Lease;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -25,6 +26,9 @@ final class PopDelivery {
 
     /** At its limit, a push consumer acks a failed message that is older than this. */
     private static final long ACKED_AGE_MS = TimeUnit.HOURS.toMillis(4);
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Encoded(int priority, byte[] bytes) {}
 
     private final Pop pop;
     private final boolean push;
@@ -52,7 +56,7 @@ final class PopDelivery {
         int invisibleMs = pop.demand().invisibleMs();
         int limit = push && deadLetters ? Math.max(0, maxRetries.orElse(Integer.MAX_VALUE)) : Integer.MAX_VALUE;
         Set<String> tags = push ? pop.tags() : Set.of();
-        List<byte[]> messages = new ArrayList<>();
+        List<Encoded> messages = new ArrayList<>();
         leased.decode((stored, index) -> {
             Lease lease = leased.leases().get(index);
             MessageRecord message = stored.message();
@@ -66,12 +70,13 @@ final class PopDelivery {
                 unsubscribed.add(receipt); // a retry that no filter matches any more goes to any member
             } else {
                 delivered.add(receipt);
-                messages.add(writer.writePopped(
+                byte[] bytes = writer.writePopped(
                         new StoredMessageWriter.Place(pop.topic(), uid, partition, stored.offset(), false),
                         stored.storeTimeMs(),
                         message,
                         receipt.encode(pop.group(), Routes.BROKER, popTimeMs, invisibleMs),
-                        push ? shownRetries(failures, popTimeMs + invisibleMs - message.bornMs()) : failures));
+                        push ? shownRetries(failures, popTimeMs + invisibleMs - message.bornMs()) : failures);
+                messages.add(new Encoded(message.messageGroup() == null ? message.priority() : 0, bytes));
             }
         });
         if (delivered.isEmpty()) {
@@ -86,7 +91,12 @@ final class PopDelivery {
                 delivered.stream()
                         .map(each -> Long.toString(each.offset()))
                         .collect(Collectors.joining(",", queue, "")));
-        return pop.request().success().withFields(fields).withBody(StoredMessageWriter.concat(messages));
+        messages.sort(Comparator.comparingInt(each -> -each.priority()));
+        return pop.request()
+                .success()
+                .withFields(fields)
+                .withBody(StoredMessageWriter.concat(
+                        messages.stream().map(Encoded::bytes).toList()));
     }
 
     /** Stays below the consumer's limit, so that it never gives a message up by itself. With a limit of 0 that may take -1. */

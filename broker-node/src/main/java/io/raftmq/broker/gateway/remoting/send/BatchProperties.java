@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.send;
 
+import io.raftmq.broker.gateway.remoting.codec.MessageFields;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.codec.SentMessage;
@@ -21,6 +22,14 @@ final class BatchProperties {
             "UNIQ_KEY|KEYS|TAGS|WAIT|DELAY|TRAN_MSG|PGROUP|RETRY_TOPIC|__SHARDINGKEY|(TIMER_|INNER_|_SYS_|raftmq\\.).*");
 
     private BatchProperties() {}
+
+    /** Those that {@link #copy} leaves out, but for the keys, which automatic batching collects from the messages. */
+    static Map<String, String> notCopied(Map<String, String> ofBatch) {
+        Map<String, String> left = new LinkedHashMap<>(ofBatch);
+        left.keySet().removeIf(RESERVED.asMatchPredicate().negate());
+        left.remove(MessageFields.KEYS);
+        return left;
+    }
 
     /** A message's own value takes precedence. */
     static List<SentMessage> copy(Map<String, String> ofBatch, List<SentMessage> messages) {

@@ -2,6 +2,8 @@ package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.gateway.common.CheckTerms;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
+import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.ids.OffsetId;
 import io.raftmq.client.wire.proto.TransactionTerms;
@@ -12,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** Maps RocketMQ's transactional messages to native transactions. */
 final class HalfMessages {
     static final String PRODUCER_GROUP = "PGROUP";
-
-    private static final String IMMUNITY = "CHECK_IMMUNITY_TIME_IN_SECONDS";
-    private static final long MAX_IMMUNITY_SECONDS = Duration.ofHours(20).toSeconds();
 
     private static final int PREPARED = 4;
     private static final int TRANSACTION_BITS = 12;
@@ -32,24 +31,16 @@ final class HalfMessages {
         boolean marked = Boolean.parseBoolean(header.properties().get(MessageFields.TRANSACTION))
                 || (header.sysFlag() & TRANSACTION_BITS) == PREPARED;
         if (!marked
-                || header.batch()
                 || SystemTopic.groupOf(header.topic()) != null
                 || !header.producerGroup().equals(header.properties().get(PRODUCER_GROUP))) {
             return null;
         }
-        long firstCheckMs =
-                firstCheckMs(header.properties().get(IMMUNITY), firstCheck.get().toMillis());
-        return CheckTerms.of(header.producerGroup(), firstCheckMs, checkInterval);
-    }
-
-    /** As in RocketMQ, a value that is negative or not a number means the default. */
-    private static long firstCheckMs(@Nullable String immunity, long defaultMs) {
-        try {
-            long seconds = immunity == null ? -1 : Long.parseLong(immunity);
-            return seconds < 0 ? defaultMs : Math.min(seconds, MAX_IMMUNITY_SECONDS) * 1_000;
-        } catch (NumberFormatException e) {
-            return defaultMs;
+        if (header.batch()) {
+            throw new RefusedException(
+                    ResponseCode.MESSAGE_ILLEGAL, "a batch cannot be sent in a transaction; send single messages");
         }
+        return CheckTerms.of(
+                header.producerGroup(), CheckTerms.firstCheckMs(header.properties(), firstCheck.get()), checkInterval);
     }
 
     /** The {@code tranStateTableOffset} of a check, which the client echoes: the bits that an offset id lacks, and the check's number. */

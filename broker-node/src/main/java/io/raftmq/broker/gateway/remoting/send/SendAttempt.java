@@ -33,7 +33,8 @@ final class SendAttempt {
     private static final Duration FAILURE_WAIT = Duration.ofSeconds(1);
     private static final int POLL_MS = 50;
     /** Clients add these to the messages that they receive. */
-    private static final List<String> RECEIVED = List.of("MIN_OFFSET", "MAX_OFFSET", "CONSUME_START_TIME", "POP_CK");
+    private static final List<String> RECEIVED =
+            List.of("MIN_OFFSET", "MAX_OFFSET", "CONSUME_START_TIME", "POP_CK", "1ST_POP_TIME");
 
     private final GatewayContext context;
     private final UnansweredSends unanswered;

@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.api.InflatedBodies;
 import io.raftmq.broker.config.SendSettings;
+import io.raftmq.broker.gateway.common.IgnoredProperties;
 import io.raftmq.broker.gateway.common.LeaderWait;
 import io.raftmq.broker.gateway.common.Send;
 import io.raftmq.broker.gateway.common.TopicNames;
@@ -127,6 +128,11 @@ final class SendHandler implements CommandHandler {
                 terms,
                 exchange.user(),
                 exchange.connection().clientId()));
+        IgnoredProperties.report(
+                context.node(),
+                "rocketmq",
+                send,
+                header.batch() ? BatchProperties.notCopied(header.properties()) : Map.of());
         CopyRecorder recorder =
                 CopyRecorder.ofSend(context.node(), exchange, header).orElse(null);
         // Nobody repeats a one-way send, or learns that it has failed. But too many would block the connection.

@@ -1,0 +1,80 @@
+package io.raftmq.broker.gateway.common;
+
+import static io.raftmq.broker.gateway.common.RocketMqProperty.number;
+
+import io.raftmq.broker.metrics.Refusal;
+import io.raftmq.client.wire.BatchKind;
+import io.raftmq.client.wire.MessageRecord;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reports a system property that asks for something that its message does not get. The send succeeds, since it may only forward a received message. */
+public final class IgnoredProperties {
+    private IgnoredProperties() {}
+
+    /**
+     * Makes at most one report for the send.
+     *
+     * @param ofBatch the properties of a classic batch that its messages do not inherit
+     */
+    public static void report(GatewayServices node, String protocol, Send send, Map<String, String> ofBatch) {
+        long nowMs = node.clockMs();
+        String reason = find(ofBatch, send.messages().get(0), nowMs);
+        for (int i = 0; reason == null && i < send.messages().size(); i++) {
+            MessageRecord message = send.messages().get(i);
+            reason = find(message.properties(), message, nowMs);
+        }
+        // A consumer that retries a message did not choose its properties.
+        if (reason != null && !send.topic().holdsFailedMessages()) {
+            Refusal.Kind kind = Refusal.Kind.PROPERTY;
+            node.refusals()
+                    .report(new Refusal(
+                            kind, protocol, "", send.topic().name(), send.clientId(), reason, kind.advice()));
+        }
+    }
+
+    /** Describes the first property that has no effect on the message; null if there is none. */
+    static @Nullable String find(Map<String, String> properties, MessageRecord message, long nowMs) {
+        if (properties.isEmpty()) {
+            return null;
+        }
+        for (Map.Entry<String, String> property : properties.entrySet()) {
+            RocketMqProperty row = RocketMqProperty.named(property.getKey());
+            if (row != null && isIgnored(row, property.getValue(), message, nowMs)) {
+                return "the property " + property.getKey() + " has no effect: " + why(row, message);
+            }
+        }
+        return null;
+    }
+
+    private static boolean isIgnored(RocketMqProperty row, String value, MessageRecord message, long nowMs) {
+        return switch (row) {
+            case TAG -> message.tag() == null && !value.isBlank();
+            case KEYS -> message.keys().isEmpty() && !value.isBlank();
+            case MESSAGE_GROUP -> message.messageGroup() == null && !value.isEmpty();
+            case PRIORITY -> message.priority() == 0 && number(value) > 0;
+            case DELAY_LEVEL ->
+                message.delayLevel() == 0 && BatchKind.of(message) != BatchKind.TIMED && number(value) > 0;
+            case TIMER_DELAY -> !hasOrHadTimer(message) && number(value) > 0;
+            case TIMER_DUE, CLOUD_TIMER -> !hasOrHadTimer(message) && number(value) > nowMs;
+            default -> row.handling() == RocketMqProperty.Handling.REPORTED;
+        };
+    }
+
+    private static boolean hasOrHadTimer(MessageRecord message) {
+        return BatchKind.of(message) == BatchKind.TIMED
+                || message.properties().containsKey(RocketMqProperty.TIMER_USED.key());
+    }
+
+    private static String why(RocketMqProperty row, MessageRecord message) {
+        return switch (row) {
+            case LIGHT_QUEUES -> "there are no light message queues, so only the topic gets the message";
+            case CLOUD_TIMER -> "as in Apache RocketMQ, use a delay level or a timer instead";
+            case DELAY_LEVEL, TIMER_DELAY, TIMER_DUE ->
+                BatchKind.of(message) == BatchKind.HALF
+                        ? "a transactional message is delivered at its commit"
+                        : "delay a single message, with the client's setter";
+            default -> "set it on each message, with the client's setter";
+        };
+    }
+}
