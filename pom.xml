@@ -701,6 +701,7 @@
                   <state.damages>2000</state.damages>
                   <state.steps>10000</state.steps>
                   <planted.all-seeds>true</planted.all-seeds>
+                  <lite.seeds>2000</lite.seeds>
                   <fuzz.percent>100</fuzz.percent>
                   <raft.sim.histories>1000</raft.sim.histories>
                   <waiting.retries>1000000</waiting.retries>

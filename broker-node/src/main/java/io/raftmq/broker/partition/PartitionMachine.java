@@ -170,6 +170,7 @@ public final class PartitionMachine {
         if (leader != null) {
             lastLeases = leader.pipeline().leases();
             leader.pipeline().end();
+            state().lite.dropReady();
             leader = null;
         }
     }

@@ -102,7 +102,12 @@ public final class PartitionSalvage {
         ReplayAfterGap replay = new ReplayAfterGap(
                 loaded.state,
                 keys,
-                (group, offset) -> offset < storedEnd ? stories.isReached(group, offset) : offset < group.cursor());
+                (group, offset) -> offset < storedEnd
+                        ? stories.isReached(group, offset)
+                        : offset
+                                < (group.isLite()
+                                        ? group.laneCursor(loaded.state.lite.index.laneAt(offset))
+                                        : group.cursor()));
         EntryBuilder entry = new EntryBuilder(0, 0, 0);
         entry.add(new PartitionRecord.OpenGroup(LOST_GROUPS));
         loaded.apply(

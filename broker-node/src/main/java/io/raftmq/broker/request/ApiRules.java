@@ -14,6 +14,7 @@ import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
 import io.raftmq.client.wire.proto.SkipMessageRequest;
 import io.raftmq.client.wire.proto.Subscription;
+import io.raftmq.client.wire.proto.SyncLiteRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +159,7 @@ final class ApiRules {
         rule(ApiKey.DESCRIBE_GROUP, (q, asked) -> asked.toBe(q.getGroup()));
         rule(ApiKey.AWAIT_ASSIGNMENT, (q, asked) -> asked.toBe(q.getGroup()));
         group(ApiKey.ADD_DEAD_LETTER, AddDeadLetterRequest::getTopicUid, AddDeadLetterRequest::getGroup);
+        group(ApiKey.SYNC_LITE, SyncLiteRequest::getTopicUid, SyncLiteRequest::getGroup);
         group(ApiKey.ACQUIRE, AcquireRequest::getTopicUid, AcquireRequest::getGroup);
         group(ApiKey.COMMIT_OFFSET, CommitOffsetRequest::getTopicUid, CommitOffsetRequest::getGroup);
         rule(ApiKey.GROUP_LEDGER, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));

@@ -103,6 +103,8 @@ class ApiRulesTest {
                         // Only compared with the partitions that the member already owns.
                         "SUBSCRIBE.released.topic",
                         "SUBSCRIBE.released.topic_uid",
+                        // Grants cover the parent topic, with all its lite topics.
+                        "SYNC_LITE.lite_topics",
                         // Only a position in the list of the groups that the user may see.
                         "TRACE_MESSAGE.after_group");
     }

@@ -4,6 +4,7 @@ import io.raftmq.broker.cluster.identity.IdentitySamples;
 import io.raftmq.broker.partition.ClassicNoteSamples;
 import io.raftmq.broker.partition.Level3StateSamples;
 import io.raftmq.broker.partition.Level4StateSamples;
+import io.raftmq.broker.partition.LiteStateSamples;
 import io.raftmq.broker.partition.PartitionStateSamples;
 import io.raftmq.broker.partition.TakeoverStateSamples;
 import io.raftmq.broker.partition.format.RecordSamples;
@@ -50,6 +51,8 @@ enum Format {
     METADATA_LEVEL_4(
             true, scratch -> Level4MetadataSamples.write(), (stored, scratch) -> Level4MetadataSamples.verify(stored)),
     CLASSIC_NOTES(true, scratch -> ClassicNoteSamples.write(), (stored, scratch) -> ClassicNoteSamples.verify(stored)),
+    PARTITION_STATE_LITE(
+            false, scratch -> LiteStateSamples.write(), (stored, scratch) -> LiteStateSamples.verify(stored)),
     PARTITION_STATE_TAKEOVER(
             false, scratch -> TakeoverStateSamples.write(), (stored, scratch) -> TakeoverStateSamples.verify(stored));
 

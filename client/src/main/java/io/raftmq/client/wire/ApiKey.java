@@ -183,6 +183,8 @@ import io.raftmq.client.wire.proto.StampTierRequest;
 import io.raftmq.client.wire.proto.StampTierResponse;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import io.raftmq.client.wire.proto.SubscribeResponse;
+import io.raftmq.client.wire.proto.SyncLiteRequest;
+import io.raftmq.client.wire.proto.SyncLiteResponse;
 import io.raftmq.client.wire.proto.TakeDeadLettersRequest;
 import io.raftmq.client.wire.proto.TakeDeadLettersResponse;
 import io.raftmq.client.wire.proto.TierMarker;
@@ -272,6 +274,8 @@ public final class ApiKey<Q extends Message, A extends Message> {
     public static final ApiKey<PlanRebalanceRequest, PlanRebalanceResponse> PLAN_REBALANCE =
             api(29, METADATA_LEADER, OBSERVE, REPEATABLE);
     public static final ApiKey<ReceiveRequest, ReceiveResponse> RECEIVE = api(30, PARTITION_LEADER, DATA, IF_WATCH);
+    public static final ApiKey<SyncLiteRequest, SyncLiteResponse> SYNC_LITE =
+            api(33, PARTITION_LEADER, DATA, REPEATABLE);
     public static final ApiKey<AckRequest, AckResponse> ACK = api(31, PARTITION_LEADER, DATA, REPEATABLE);
     /** A renewed lease keeps its id, and a repeated failure counts no further attempt. */
     public static final ApiKey<ChangeInvisibleRequest, ChangeInvisibleResponse> CHANGE_INVISIBLE =

@@ -85,17 +85,31 @@ final class FailureDecider {
      * @return whether there is more to take care of
      */
     boolean sweep(ConsumerGroup group, long time) {
+        expireLeases(group, time);
+        Burial burial = new Burial(group);
+        exhausted(group, time).forEach(burial::take);
+        deadLetters.bury(group, burial.dead, DeadReason.FAILED, "", time);
+        return !group.outstanding().overdue(time, 1).isEmpty()
+                || (!burial.dead.isEmpty() && !exhausted(group, time).isEmpty());
+    }
+
+    /** The part of {@link #sweep} that does not look at waiting messages. */
+    void expireLeases(ConsumerGroup group, long time) {
         List<Run> overdue = group.outstanding().overdue(time, MOST_AT_ONCE);
         overdue.forEach(run -> counts.timedOut += run.count());
         if (!overdue.isEmpty()) {
             timedOut(group, overdue, time);
         }
         spills.spill(group, time);
-        Burial burial = new Burial(group);
-        exhausted(group, time).forEach(burial::take);
-        deadLetters.bury(group, burial.dead, DeadReason.FAILED, "", time);
-        return !group.outstanding().overdue(time, 1).isEmpty()
-                || (!burial.dead.isEmpty() && !exhausted(group, time).isEmpty());
+    }
+
+    /** Dead-letters those of these lane heads that have no attempt left, and returns the others. */
+    List<Run> buryExhausted(ConsumerGroup group, List<Run> heads, long time) {
+        List<Run> dead = new ArrayList<>();
+        List<Run> others = new ArrayList<>();
+        heads.forEach(head -> (isExhausted(group, head) ? dead : others).add(head));
+        deadLetters.bury(group, dead, DeadReason.FAILED, "", time);
+        return others;
     }
 
     /** Runs that are due next and have no attempt left: the limit was lowered, or too many failed at once. */

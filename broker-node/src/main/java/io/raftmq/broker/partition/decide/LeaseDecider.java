@@ -15,6 +15,7 @@ import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.state.GroupQueue;
+import io.raftmq.broker.partition.state.LiteReady;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
 import io.raftmq.client.wire.ErrorCode;
@@ -51,6 +52,7 @@ final class LeaseDecider {
     private final FailureDecider failures;
 
     private final SkipDecider skip;
+    private final LiteOpener lite;
 
     LeaseDecider(
             Pipeline pipeline,
@@ -58,7 +60,9 @@ final class LeaseDecider {
             QueueIndex queue,
             GroupOpener opener,
             MessagePlaces places,
-            FailureDecider failures) {
+            FailureDecider failures,
+            LiteOpener lite) {
+        this.lite = lite;
         this.places = places;
         this.failures = failures;
         this.pipeline = pipeline;
@@ -96,6 +100,10 @@ final class LeaseDecider {
             }
         }
         finished.forEach(part -> add(part.first(), part.count(), done));
+        LiteReady ready = group.isLite() ? lite.ready(group) : null;
+        if (ready != null) {
+            finished.forEach(part -> ready.expectFree(part.lane(), pipeline.time(nowMs)));
+        }
         if (done.isEmpty()) {
             return pipeline.afterAll(results);
         }
@@ -269,7 +277,7 @@ final class LeaseDecider {
         }
         long most = run.getFirstOffset() + Checks.MAX_MESSAGES; // no receive leases more
         LeaseScope.Horizon horizon = new LeaseScope.Horizon(
-                pipeline.firstKnownLease(),
+                group.isLite() ? 0 : pipeline.firstKnownLease(), // lite leases are never lost
                 pipeline.nextLease(),
                 end,
                 offset -> offset < most && skip.overtook(group, offset));

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.format.EntryFormat;
 import io.raftmq.broker.partition.format.LaneRecord.Advance;
 import io.raftmq.broker.partition.format.PartitionRecord.Lease;
 import io.raftmq.broker.partition.format.StoryRecord.NameMember;
@@ -8,8 +9,11 @@ import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.group.Segment;
 import io.raftmq.broker.partition.model.group.Segment.Fate;
+import io.raftmq.broker.partition.model.story.LeaseHolder;
 import io.raftmq.broker.partition.model.story.Members;
 import io.raftmq.broker.partition.result.Received.LeasedRun;
+import io.raftmq.client.wire.proto.ReceiveRequest;
+import io.raftmq.meta.model.GroupSettings;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +30,22 @@ final class Leasing {
     private @Nullable ProposedEntry last;
     private boolean mustCommit;
 
-    Leasing(Pipeline pipeline, ConsumerGroup group, int invisibleMs, int laneInvisibleMs, String member, long timeMs) {
+    private Leasing(
+            Pipeline pipeline, ConsumerGroup group, int invisibleMs, int laneInvisibleMs, String member, long timeMs) {
         this.pipeline = pipeline;
         this.group = group;
         this.invisibleMs = invisibleMs;
         this.laneInvisibleMs = laneInvisibleMs;
         this.member = member;
         this.timeMs = timeMs;
+    }
+
+    static Leasing of(
+            Pipeline pipeline, ConsumerGroup group, ReceiveRequest request, GroupSettings settings, long timeMs) {
+        int invisibleMs = request.getInvisibleMs() > 0 ? request.getInvisibleMs() : (int) settings.consumeTimeoutMs();
+        int laneMs = request.getLaneInvisibleMs() > 0 ? request.getLaneInvisibleMs() : invisibleMs;
+        String holder = LeaseHolder.name(request.getMember(), request.getTerms(), EntryFormat.MAX_MEMBER_BYTES);
+        return new Leasing(pipeline, group, invisibleMs, Math.min(laneMs, invisibleMs), holder, timeMs);
     }
 
     /** @param ways of the cursors, by priority */

@@ -87,6 +87,8 @@ public final class PartitionLeader {
     private final ProduceDecider produce;
     private final ReceiveDecider receive;
     private final LeaseDecider lease;
+    private final LiteDecider lite;
+    private final LiteReceiveDecider liteReceive;
     private final OffsetDecider offset;
     private final MemberDecider members;
     private final ClassicDecider classic;
@@ -149,9 +151,13 @@ public final class PartitionLeader {
                 pipeline, opener, deferred, deadLetters, () -> featureLevel.getAsInt() >= FeatureLevel.TAKEOVER);
         adoption = new AdoptionDecider(pipeline, applied, opener, deadLetters, failures, places, stories);
         ExpiryDecider expiry = new ExpiryDecider(pipeline, deadLetters, failures);
+        LiteOpener liteOpener = new LiteOpener(pipeline, applied, queue, opener);
+        LiteSweep liteSweep = new LiteSweep(pipeline, deadLetters);
+        lite = new LiteDecider(pipeline, applied, queue, liteOpener, liteSweep);
+        liteReceive = new LiteReceiveDecider(pipeline, queue, liteOpener, liteSweep, places, failures, expiry);
         receive = new ReceiveDecider(
-                pipeline, applied, queue, opener, places, failures, expiry, spills, takeover, warnings);
-        lease = new LeaseDecider(pipeline, applied, queue, opener, places, failures);
+                pipeline, applied, queue, opener, places, failures, expiry, spills, takeover, warnings, liteReceive);
+        lease = new LeaseDecider(pipeline, applied, queue, opener, places, failures, liteOpener);
         members = new MemberDecider(pipeline, applied, opener, reads);
         classic = new ClassicDecider(pipeline, applied, opener, reads, takeover, deferred);
         stuck = new StuckMessageDecider(pipeline, applied, opener, deadLetters, takeover, reads);
@@ -427,6 +433,10 @@ public final class PartitionLeader {
     /** Decides for the groups of RocketMQ clients. */
     public ClassicDecider classic() {
         return classic;
+    }
+
+    public LiteDecider lite() {
+        return lite;
     }
 
     /** Decides about skipping single messages. */
@@ -717,6 +727,14 @@ public final class PartitionLeader {
         return found == null
                 ? Long.MAX_VALUE
                 : Math.min(found.outstanding().nextDeadline(), spills.tails().nextLookMs(found));
+    }
+
+    /** The same for a receive that has just found nothing. */
+    public long nextVisibleAt(ReceiveRequest request) {
+        ConsumerGroup group = request.getLite() ? opener.find(request.getGroup()) : null;
+        return group == null
+                ? nextVisibleAt(request.getGroup())
+                : liteReceive.nextVisibleAt(group, request.getMember());
     }
 
     public Pipeline pipeline() {

@@ -248,8 +248,11 @@ public final class Pipeline {
         return level() >= FeatureLevel.LEDGERS;
     }
 
-    /** This node's metadata may be behind that of the leader that started the ledgers or the timeline. */
+    /** This node's metadata may be behind that of the leader that started the ledgers, the timeline or the lite index. */
     private int level() {
+        if (view.head.indexesLite()) {
+            return Math.max(featureLevel.getAsInt(), FeatureLevel.LITE);
+        }
         if (!view.head.timeline().equals(Timeline.NONE)) {
             return Math.max(featureLevel.getAsInt(), FeatureLevel.TIMELINE);
         }
@@ -271,6 +274,10 @@ public final class Pipeline {
 
     boolean keepsClassicPositions() {
         return level() >= FeatureLevel.CLASSIC_POSITIONS;
+    }
+
+    boolean allowsLite() {
+        return level() >= FeatureLevel.LITE;
     }
 
     boolean mayArchive() {

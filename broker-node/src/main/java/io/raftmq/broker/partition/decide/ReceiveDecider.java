@@ -1,6 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.broker.partition.format.EntryFormat;
 import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.RaiseSubscription;
 import io.raftmq.broker.partition.format.PartitionRecord.StartShared;
@@ -12,7 +11,6 @@ import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.group.Segment;
 import io.raftmq.broker.partition.model.ledger.Disposition;
-import io.raftmq.broker.partition.model.story.LeaseHolder;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.result.Received;
 import io.raftmq.broker.partition.state.GroupQueue;
@@ -36,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * filter, and precede the filters of other members.
  */
 final class ReceiveDecider {
-    private static final int DEFAULT_MAX_BYTES = 1 << 20;
+    static final int DEFAULT_MAX_BYTES = 1 << 20;
     private static final long LEAST_RETRY_MS = 100;
     private static final long MOST_RETRY_MS = 1_000;
 
@@ -56,6 +54,7 @@ final class ReceiveDecider {
     private final ExpiryDecider expiry;
     private final SpillDecider spills;
     private final LimitWarnings warnings;
+    private final LiteReceiveDecider lite;
     /** Nothing is leased before; group time, ms. */
     private long restsUntilMs;
 
@@ -69,7 +68,9 @@ final class ReceiveDecider {
             ExpiryDecider expiry,
             SpillDecider spills,
             TakeoverDecider takeover,
-            LimitWarnings warnings) {
+            LimitWarnings warnings,
+            LiteReceiveDecider lite) {
+        this.lite = lite;
         this.spills = spills;
         this.warnings = warnings;
         this.places = places;
@@ -107,6 +108,16 @@ final class ReceiveDecider {
                     ErrorCode.STALE_SUBSCRIPTION,
                     "subscription version " + request.getSubscriptionVersion() + " of group " + group.name()
                             + " was replaced by " + group.subscriptionVersion(),
+                    0);
+        }
+        if (request.getLite()) {
+            return lite.decide(request, sifting != null, memory, readable, time);
+        }
+        if (group != null && group.isLite()) {
+            return new Decision.Refused<>(
+                    ErrorCode.WRONG_GROUP_MODE,
+                    "group " + group.name()
+                            + " has a position for each lite topic, which only lite consumers can continue; use another group",
                     0);
         }
         GroupQueue from = places.queueOf(request.getGroup());
@@ -163,10 +174,6 @@ final class ReceiveDecider {
             @Nullable ProposedEntry waitFor,
             long time) {
         int maxBytes = request.getMaxBytes() > 0 ? request.getMaxBytes() : DEFAULT_MAX_BYTES;
-        int invisibleMs = request.getInvisibleMs() > 0
-                ? request.getInvisibleMs()
-                : (int) failures.settingsOf(group).consumeTimeoutMs();
-        int laneMs = request.getLaneInvisibleMs() > 0 ? request.getLaneInvisibleMs() : invisibleMs;
         LeaseBudget budget = new LeaseBudget(request.getWatch() ? 1 : request.getMaxMessages(), maxBytes, readable);
         Delivery delivery =
                 new Delivery(pipeline.timeline(), time, Math.max(1, request.getLaneRun()), request.getOrderly());
@@ -226,8 +233,7 @@ final class ReceiveDecider {
             spills.restoreTurn(group, newNext);
             return answer(Received.ON_OFFER, waitFor);
         }
-        String holder = LeaseHolder.name(request.getMember(), request.getTerms(), EntryFormat.MAX_MEMBER_BYTES);
-        Leasing leasing = new Leasing(pipeline, group, invisibleMs, Math.min(laneMs, invisibleMs), holder, time);
+        Leasing leasing = Leasing.of(pipeline, group, request, failures.settingsOf(group), time);
         leasing.apply(due, ways);
         ProposedEntry entry = expiry.expire(group, due.expired(), fresh.kept(), time);
         entry = entry == null ? leasing.last() : entry;

@@ -29,9 +29,9 @@ final class SkipDecider {
         this.queue = queue;
     }
 
-    /** Whether a message beyond the group's cursor was delivered ahead of it, for its priority. */
+    /** Whether a message beyond the group's cursor was delivered ahead of it, for its priority or as a lite topic. */
     boolean overtook(ConsumerGroup group, long offset) {
-        return group.hasOvertaken() && MessageStories.isReached(group, offset, traits(offset));
+        return (group.hasOvertaken() || group.isLite()) && MessageStories.isReached(group, offset, traits(offset));
     }
 
     /** Whether all messages from the group's cursor to {@code end} are plain and none of them was overtaken. */

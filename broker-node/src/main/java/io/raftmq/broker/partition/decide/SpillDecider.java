@@ -55,7 +55,8 @@ final class SpillDecider {
         if (new TableRoom(group, pipeline.limits()).isBelow(50) || !isAllowed()) {
             return;
         }
-        List<Run> retries = table.residentRetries();
+        // In a lite group even a message that never failed may wait long, for a subscriber.
+        List<Run> retries = group.isLite() ? table.residentWaiting() : table.residentRetries();
         tails.spillBehind(group, retries, time);
         List<OffsetRange> ranges = retries.stream()
                 .filter(run -> run.lane() == 0 || group.lanes().fits(run.lane(), MAX_LANE_RUNS, MAX_LANE_MESSAGES))

@@ -48,6 +48,7 @@ public sealed interface PartitionRecord
                 HeldRecord,
                 LaneRecord,
                 LedgerRecord,
+                LiteRecord,
                 TransactionRecord {
     /** A producer's batch is stored, a normal one at the end of the queue; its bytes are the record's body. */
     record StoreBatch(BatchHeader header, BatchTraits traits, BatchIndex index) implements PartitionRecord {}

@@ -93,6 +93,9 @@ public final class RecordCodec {
         if (record instanceof Fail r) {
             return DeadLetterCodec.write(r, to);
         }
+        if (record instanceof LiteRecord r) {
+            return LiteCodec.write(r, to);
+        }
         if (record instanceof TimeRecord r) {
             return TimeCodec.write(r, to);
         }
@@ -165,6 +168,11 @@ public final class RecordCodec {
             case RecordType.ARCHIVED, RecordType.KEEP_LOCAL_FROM, RecordType.DROP_CHUNKS, RecordType.REPLACE_CHUNK ->
                 TierCodec.read(type, from);
 
+            case RecordType.START_LITE,
+                    RecordType.OPEN_LITE,
+                    RecordType.SUBSCRIBE_LITE,
+                    RecordType.ADVANCE_LITE,
+                    RecordType.MOVE_LITE -> LiteCodec.read(type, from);
             case RecordType.SET_TIMELINE -> new TimeRecord.SetTimeline(TimeCodec.readTimeline(from));
             case RecordType.DELAYS -> TimeCodec.readDelays(from);
             case RecordType.RETIME -> TimeCodec.readRetime(from);

@@ -85,6 +85,12 @@ public final class RecordType {
     static final int DROP_CHUNKS = 102;
     static final int REPLACE_CHUNK = 103;
 
+    static final int START_LITE = 130;
+    static final int OPEN_LITE = 131;
+    static final int SUBSCRIBE_LITE = 132;
+    static final int ADVANCE_LITE = 133;
+    static final int MOVE_LITE = 134;
+
     private RecordType() {}
 
     /** The feature level from which a record of this type may be written. */
@@ -138,6 +144,7 @@ public final class RecordType {
             case ARCHIVED, KEEP_LOCAL_FROM, DROP_CHUNKS -> FeatureLevel.TIER;
             case REPLACE_CHUNK -> FeatureLevel.LOST_OBJECTS;
             case SET_TIMELINE, DELAYS, RETIME -> FeatureLevel.TIMELINE;
+            case START_LITE, OPEN_LITE, SUBSCRIBE_LITE, ADVANCE_LITE, MOVE_LITE -> FeatureLevel.LITE;
             case CUT_BATCH -> FeatureLevel.TOPIC_TRIM;
             case OWN_HELD -> FeatureLevel.OWNERS;
             case PACK_CLAIM -> FeatureLevel.PACKED_CLAIMS;

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * 01                                 the head: offsets, group time, chain, counters ({@link io.raftmq.broker.partition.state.PartitionHead})
  * 02 baseOffset(8)                   a batch in the queue: where it lies, count, times ({@link io.raftmq.broker.partition.model.QueueEntry})
  * 03 producerId(8)                   an idempotent producer ({@link io.raftmq.broker.partition.model.ProducerState})
- * 04 group(4)                        a group: name, subscription version, lease floor, cursor
+ * 04 group(4)                        a group: name, subscription version, lease floor, cursor, a lite group's generation
  * 05 group(4)                        a queue-bound group's committed offset, and when it was committed
  * 06 group(4) firstOffset(8)         a run of a shared group's outstanding messages
  * 10 baseOffset(8)                   the traits of a queue entry that has any ({@code BatchTraits})
@@ -32,6 +32,7 @@ import java.nio.ByteBuffer;
  * 58 group(4)                        a group's ledger ({@link LedgerLayout})
  * 60 firstIndex(8)                   a chunk in the object store ({@link TierLayout})
  * 70 to 72                           dormant groups ({@link DormantLayout})
+ * 73 to 7C                           lite topics ({@link LiteLayout})
  * </pre>
  */
 public final class StateKeys {

@@ -112,18 +112,21 @@ public final class StateValues {
     }
 
     public static byte[] group(ConsumerGroup group) {
-        return new ByteSink(64)
+        ByteSink to = new ByteSink(64)
                 .text(group.name())
                 .varint(group.leaseFloor())
                 .varint(group.subscriptionVersion())
-                .zigzag(group.cursor())
-                .toArray();
+                .zigzag(group.cursor());
+        return (group.isLite() ? to.varint(group.liteGeneration()) : to).toArray();
     }
 
     public static ConsumerGroup group(int number, byte[] value) {
         ByteSource from = new ByteSource(value);
         ConsumerGroup group = new ConsumerGroup(number, from.text(MAX_TEXT), from.varint());
         group.restore(from.varint(), from.zigzag());
+        if (from.left() > 0) {
+            group.restoreLite(from.varint(1, Integer.MAX_VALUE));
+        }
         from.end();
         return group;
     }

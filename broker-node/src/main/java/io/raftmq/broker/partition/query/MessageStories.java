@@ -235,7 +235,7 @@ public final class MessageStories {
 
     /** As without {@code traits}, where those are known. */
     public static boolean isReached(ConsumerGroup group, long offset, MessageTraits traits) {
-        return offset < group.cursor(Delivery.priorityOf(traits));
+        return offset < (group.isLite() ? group.laneCursor(traits.lane()) : group.cursor(Delivery.priorityOf(traits)));
     }
 
     /** Whether the message's last event is an ack that no reset has undone, counting resets that are not applied yet. */

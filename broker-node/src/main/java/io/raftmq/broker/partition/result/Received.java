@@ -13,9 +13,15 @@ import java.util.function.Predicate;
  * @param expired messages that were not delivered since their time to live was over
  * @param onOffer there is something to lease or to filter out, and it was left where it is since the request only watches
  * @param suspects offsets of the leased messages that are to be processed alone; see {@code Suspects}
+ * @param liteTopics subscribed lite topics, among them those of all leased messages
  */
 public record Received(
-        List<QueueEntry> batches, List<LeasedRun> leases, long expired, boolean onOffer, List<Long> suspects) {
+        List<QueueEntry> batches,
+        List<LeasedRun> leases,
+        long expired,
+        boolean onOffer,
+        List<Long> suspects,
+        List<String> liteTopics) {
     public static final Received NOTHING = new Received(List.of(), List.of(), 0);
     public static final Received ON_OFFER = new Received(List.of(), List.of(), 0, true);
 
@@ -23,6 +29,12 @@ public record Received(
         batches = List.copyOf(batches);
         leases = List.copyOf(leases);
         suspects = List.copyOf(suspects);
+        liteTopics = List.copyOf(liteTopics);
+    }
+
+    public Received(
+            List<QueueEntry> batches, List<LeasedRun> leases, long expired, boolean onOffer, List<Long> suspects) {
+        this(batches, leases, expired, onOffer, suspects, List.of());
     }
 
     public Received(List<QueueEntry> batches, List<LeasedRun> leases, long expired, boolean onOffer) {
@@ -60,6 +72,6 @@ public record Received(
                 }
             }
         }
-        return new Received(kept, parts, expired, onOffer, suspects);
+        return new Received(kept, parts, expired, onOffer, suspects, liteTopics);
     }
 }

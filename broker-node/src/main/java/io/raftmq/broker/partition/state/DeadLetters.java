@@ -130,6 +130,7 @@ final class DeadLetters {
                     at.timeMs(),
                     note);
             changes.letterPut(group, letter);
+            new LiteReplay(state).addLetter(group, letter.number(), letter.offset());
         }
     }
 
@@ -159,7 +160,8 @@ final class DeadLetters {
             story.offeredAgain(group, letter.offset(), at, changes);
             release(group, letter.offset(), letter.offset() + 1, changes);
             group.keep(new Kept(letter.offset(), 1, letter.at()), changes); // the letter's pin is its own now
-            group.offerAgain(letter.offset(), at.timeMs(), changes);
+            group.offerAgain(
+                    letter.offset(), new LiteReplay(state).removeLetter(group, letter.number()), at.timeMs(), changes);
         }
         changes.lettersCounted(group);
         passOver(group, record.letters(), at, changes);
@@ -183,6 +185,7 @@ final class DeadLetters {
         }
         for (Letter letter : record.letters()) {
             remove(group, letter, changes);
+            new LiteReplay(state).removeLetter(group, letter.number());
             unpin(letter.at(), 1);
         }
         changes.lettersCounted(group);

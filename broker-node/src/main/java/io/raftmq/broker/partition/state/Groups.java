@@ -53,6 +53,7 @@ public final class Groups {
     private final @Nullable Set<Slot> unchecked;
 
     final SpillRows spillRows;
+    final LiteCursors liteCursors;
     private @Nullable DormancyReplay replay;
     private int size;
     private long ordinal = -1;
@@ -61,6 +62,7 @@ public final class Groups {
     /** The applied groups, none of them resident yet. */
     Groups(StateOverlay state, DormantGroups dormant, PartitionHead head) {
         spillRows = new SpillRows(state);
+        liteCursors = new LiteCursors(state);
         applied = null;
         unchecked = StateInvariants.ENABLED ? new LinkedHashSet<>() : null;
         this.dormant = dormant;
@@ -71,6 +73,7 @@ public final class Groups {
     /** A leader's own. */
     Groups(Groups applied, StateOverlay state) {
         spillRows = new SpillRows(state);
+        liteCursors = new LiteCursors(state);
         this.applied = applied;
         unchecked = null;
         dormant = applied.dormant;
@@ -280,6 +283,7 @@ public final class Groups {
 
     void put(ConsumerGroup group) {
         group.spilled().attach(spillRows);
+        group.attach(liteCursors);
         Slot slot = new Slot(group);
         touched(slot);
         byNumber.put(group.number(), slot);

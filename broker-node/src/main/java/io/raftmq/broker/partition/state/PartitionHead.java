@@ -26,6 +26,7 @@ public final class PartitionHead {
     private static final int HAS_ARCHIVE = 16;
     private static final int REUSES_OFFSETS = 32;
     private static final int HAS_TIMELINE = 64;
+    private static final int INDEXES_LITE = 128;
 
     private long endOffset;
     private long logStart;
@@ -40,6 +41,7 @@ public final class PartitionHead {
     private long trimmedBytes;
     private long firstIndex;
     private long events;
+    private long liteFrom = -1;
     private boolean packsKeys;
     private boolean keepsLedgers;
     private boolean sealed;
@@ -77,7 +79,14 @@ public final class PartitionHead {
         int flags = from.left() > 0
                 ? from.varint(
                         1,
-                        PACKS_KEYS | HAS_PAUSES | KEEPS_LEDGERS | SEALED | HAS_ARCHIVE | REUSES_OFFSETS | HAS_TIMELINE)
+                        PACKS_KEYS
+                                | HAS_PAUSES
+                                | KEEPS_LEDGERS
+                                | SEALED
+                                | HAS_ARCHIVE
+                                | REUSES_OFFSETS
+                                | HAS_TIMELINE
+                                | INDEXES_LITE)
                 : 0;
         sealed = (flags & SEALED) != 0;
         keepsLedgers = (flags & KEEPS_LEDGERS) != 0;
@@ -93,6 +102,9 @@ public final class PartitionHead {
         }
         if ((flags & REUSES_OFFSETS) != 0) {
             reuse = new OffsetReuse(from.varint(), from.varint(), from.varint());
+        }
+        if ((flags & INDEXES_LITE) != 0) {
+            liteFrom = from.varint();
         }
         from.end();
     }
@@ -130,6 +142,7 @@ public final class PartitionHead {
         int flags = (packsKeys ? PACKS_KEYS : 0)
                 | (keepsLedgers ? KEEPS_LEDGERS : 0)
                 | (sealed ? SEALED : 0)
+                | (indexesLite() ? INDEXES_LITE : 0)
                 | (timeline.equals(Timeline.NONE) ? 0 : HAS_TIMELINE)
                 | (reuse.raftIndex() > 0 ? REUSES_OFFSETS : 0)
                 | (pauses.periods().isEmpty() ? 0 : HAS_PAUSES)
@@ -149,6 +162,9 @@ public final class PartitionHead {
         }
         if ((flags & REUSES_OFFSETS) != 0) {
             to.varint(reuse.firstOffset()).varint(reuse.raftIndex()).varint(reuse.sinceMs());
+        }
+        if (indexesLite()) {
+            to.varint(liteFrom);
         }
         return to.toArray();
     }
@@ -233,6 +249,20 @@ public final class PartitionHead {
     /** Whether the key index may have rows of {@link PackedKeys}. */
     public boolean packsKeys() {
         return packsKeys;
+    }
+
+    /** Whether replay keeps a {@link LiteIndex}. */
+    public boolean indexesLite() {
+        return liteFrom >= 0;
+    }
+
+    /** The first offset that it covers, or -1. */
+    public long liteFrom() {
+        return liteFrom;
+    }
+
+    void liteFrom(long offset) {
+        liteFrom = offset;
     }
 
     /** Whether replay keeps {@link Ledgers}. */

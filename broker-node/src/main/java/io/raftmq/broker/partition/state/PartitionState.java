@@ -10,6 +10,7 @@ import io.raftmq.broker.partition.format.LaneRecord.Advance;
 import io.raftmq.broker.partition.format.LaneRecord.DeferAck;
 import io.raftmq.broker.partition.format.LaneRecord.Expire;
 import io.raftmq.broker.partition.format.LedgerRecord;
+import io.raftmq.broker.partition.format.LiteRecord;
 import io.raftmq.broker.partition.format.ModeRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.Ack;
@@ -74,6 +75,7 @@ public final class PartitionState {
 
     public final HeldTables heldTables;
     public final SpillRows spillRows;
+    public final LiteState lite;
     public final Claims claims;
     public final KeyedMessages keyed;
     public final KeyGenerations generations;
@@ -108,6 +110,7 @@ public final class PartitionState {
         this.producers = producers;
         this.groups = groups;
         spillRows = groups.spillRows;
+        lite = new LiteState(overlay, head, groups);
         this.overlay = overlay;
         this.heldTables = new HeldTables(overlay);
         this.held = new HeldMessages(heldTables, head.held());
@@ -250,6 +253,8 @@ public final class PartitionState {
             leases.spillTails(r, changes);
         } else if (record instanceof ReleaseDiscarded r) {
             deadLetters.releaseDiscarded(r.places());
+        } else if (record instanceof LiteRecord r) {
+            new LiteReplay(this).apply(r, at, changes);
         } else if (record instanceof StoryRecord r) {
             new StoryReplay(this, deadLetters, story).apply(r, at, changes);
         } else if (record instanceof CommitOffset r) {
@@ -431,6 +436,7 @@ public final class PartitionState {
         group.spilled().clear();
         spillRows.removeCounts(group.number());
         deadLetters.releaseAll(group, changes);
+        new LiteReplay(this).removeGroup(group);
         groups.remove(group);
         ledgers.remove(group);
         members.removeAll(group.number(), changes);
@@ -438,6 +444,7 @@ public final class PartitionState {
     }
 
     private void trim(Trim record, Changes changes) {
+        new LiteReplay(this).trim(record.logStart());
         head.trim(record);
         changes.trimmed(head.logStart());
         for (ConsumerGroup group : groups.held()) {

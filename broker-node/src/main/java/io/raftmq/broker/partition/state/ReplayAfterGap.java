@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.format.GenerationRecord;
 import io.raftmq.broker.partition.format.HeldRecord;
 import io.raftmq.broker.partition.format.LaneRecord;
 import io.raftmq.broker.partition.format.LedgerRecord;
+import io.raftmq.broker.partition.format.LiteRecord;
 import io.raftmq.broker.partition.format.ModeRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.StoreBatch;
@@ -70,6 +71,7 @@ public final class ReplayAfterGap {
             PartitionRecord.Fail.class,
             PartitionRecord.ChangeVisibility.class,
             LaneRecord.Advance.class,
+            LiteRecord.AdvanceLite.class,
             LaneRecord.Expire.class,
             LaneRecord.DeferAck.class,
             LedgerRecord.Dismiss.class,
@@ -374,7 +376,23 @@ public final class ReplayAfterGap {
                     ? null
                     : new ModeRecord.PutGroup(r.name(), r.version(), limited(r.picture()));
         }
-        return ofRedeliveries(record);
+        return record instanceof LiteRecord r ? ofLite(r) : ofRedeliveries(record);
+    }
+
+    /** The next leader completes the index, and the members' next complete sets restore lost subscriptions. */
+    private @Nullable PartitionRecord ofLite(LiteRecord record) {
+        if (record instanceof LiteRecord.StartLite) {
+            return new LiteRecord.StartLite(List.of());
+        } else if (record instanceof LiteRecord.OpenLite r) {
+            return new LiteRecord.OpenLite(group(r.group()));
+        } else if (record instanceof LiteRecord.SubscribeLite r) {
+            return new LiteRecord.SubscribeLite(group(r.group()), r.member(), r.name(), r.change());
+        } else if (record instanceof LiteRecord.MoveLite r) {
+            return state.lite.index.isComplete()
+                    ? new LiteRecord.MoveLite(group(r.group()), r.lane(), limited(r.offset()))
+                    : null;
+        }
+        throw PartitionState.noReplayFor(record);
     }
 
     /** A message that the group finished only after the loss needs none: here it is still owed. */

@@ -1,6 +1,8 @@
 package io.raftmq.broker.partition.state;
 
+import io.raftmq.broker.partition.format.LiteLayout.CursorTotals;
 import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.GroupInvariants;
 
 /**
@@ -9,6 +11,9 @@ import io.raftmq.broker.partition.model.group.GroupInvariants;
  */
 public final class StateInvariants {
     static final boolean ENABLED = StateInvariants.class.desiredAssertionStatus();
+
+    /** The totals of a lite group with more cursors are not recounted. */
+    private static final int MAX_LITE_CURSORS = 16;
 
     private StateInvariants() {}
 
@@ -29,7 +34,30 @@ public final class StateInvariants {
                     ? new GroupInvariants(group, 0, Long.MAX_VALUE)
                     : new GroupInvariants(group, head.logStart(), head.endOffset());
             invariants.check(round);
+            if (group.isLite()) {
+                checkLite(state, group);
+            }
         });
+    }
+
+    private static void checkLite(PartitionState state, ConsumerGroup group) {
+        PartitionHead head = state.head;
+        LiteState lite = state.lite;
+        CursorTotals totals = lite.cursors.totals(group);
+        within(
+                "reached lite messages",
+                group.cursor() - head.logStart() + totals.ahead(),
+                head.endOffset() - head.logStart());
+        if (totals.cursors() <= MAX_LITE_CURSORS) {
+            long valid = lite.cursors.sum(
+                    group,
+                    (lane, cursor) -> cursor <= head.endOffset() && lite.index.end(lane) > head.logStart() ? 1 : 0);
+            within("stray lite cursors", totals.cursors() - valid, 0);
+            within(
+                    "miscounted lite messages",
+                    totals.ahead() - lite.aheadByCursors(group, head.logStart(), head.endOffset()),
+                    0);
+        }
     }
 
     private static void within(String what, long actual, long max) {

@@ -64,6 +64,7 @@ public final class StatePersister implements Changes {
         buffered.flush();
         state.claims.flush(out);
         state.ledgers.flush(out);
+        state.lite.flush();
         out.put(StateKeys.head(), head.encode());
     }
 
@@ -72,6 +73,7 @@ public final class StatePersister implements Changes {
         put(entry, traits);
         queue.stored(entry, traits);
         KeyIndex.queued(entry, hashes, state, out);
+        state.lite.queued(entry, traits);
     }
 
     @Override
@@ -156,6 +158,11 @@ public final class StatePersister implements Changes {
     @Override
     public void runPut(ConsumerGroup group, Run run) {
         buffered.put(StateKeys.run(group.number(), run.first()), StateValues.run(run));
+    }
+
+    @Override
+    public void laneChanged(ConsumerGroup group, long lane) {
+        state.lite.changed(group, lane);
     }
 
     @Override

@@ -47,7 +47,8 @@ final class StoryReplay {
         story.offeredAgain(group, record.offset(), at, changes);
         if (waiting.isEmpty()) {
             state.ledgers.reopen(group, record.offset(), null);
-            group.offerAgain(record.offset(), at.timeMs(), changes);
+            long lane = group.isLite() ? state.lite.index.laneAt(record.offset()) : 0;
+            group.offerAgain(record.offset(), lane, at.timeMs(), changes);
         } else {
             group.offerNow(record.offset(), at.timeMs(), changes);
         }

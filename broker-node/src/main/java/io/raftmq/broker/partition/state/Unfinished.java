@@ -62,6 +62,10 @@ public final class Unfinished {
 
     /** As {@link #position}, but not above the cursor of a priority that has left messages behind the main cursor. */
     public long firstUnreached() {
+        if (group.isLite()) {
+            // A lane may have been moved back below the group's cursor.
+            return state.lite.cursors.count(group) > 0 ? start() : position();
+        }
         long first = position();
         for (int priority = 1; isShared() && priority <= ConsumerGroup.MAX_PRIORITY; priority++) {
             long own = Math.max(start(), group.cursor(priority));
@@ -92,7 +96,11 @@ public final class Unfinished {
 
     private UnreachedCount count(long from, long to) {
         long position = position();
-        UnreachedCount count = new UnreachedCount(state, Math.max(0, to - Math.max(from, position)));
+        long fromPosition = Math.max(0, to - Math.max(from, position));
+        if (group.isLite()) {
+            return new UnreachedCount(state, fromPosition - state.lite.ahead(group, from, to));
+        }
+        UnreachedCount count = new UnreachedCount(state, fromPosition);
         if (prioritized && isShared() && !DeadLetterNames.isReader(group.name())) {
             for (int priority = 1; priority <= ConsumerGroup.MAX_PRIORITY; priority++) {
                 long own = group.cursor(priority);

@@ -251,6 +251,7 @@ public final class LeaderContext {
     void applyRetention(Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
         trim(retention, subscribes, subscribers);
         leader().decideForgetProducers(nowMs());
+        leader().lite().sweep(nowMs());
         boolean heardOfAll = services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS;
         List<String> dormant = leader().decideDormancy(heardOfAll, nowMs());
         if (lastImage != null) {

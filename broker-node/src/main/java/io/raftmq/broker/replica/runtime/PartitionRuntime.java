@@ -61,6 +61,7 @@ public final class PartitionRuntime implements GroupListener {
             ApiKey.CLASSIC_QUEUE,
             ApiKey.RECEIVE,
             ApiKey.ACK,
+            ApiKey.SYNC_LITE,
             ApiKey.END_TRANSACTION,
             ApiKey.CHECK_TRANSACTIONS,
             ApiKey.LIST_OFFSETS);

@@ -27,6 +27,7 @@ public final class ConsumeHandlers {
         table.put(ApiKey.RECEIVE, new ReceiveHandler(lookup, shared.groupFilters(), shared.flow(), counters, nanos));
         table.put(ApiKey.ACK, new AckHandler(lookup, shared.groupFilters()));
         table.put(ApiKey.CHANGE_INVISIBLE, new ChangeInvisibleHandler(lookup));
+        table.put(ApiKey.SYNC_LITE, new SyncLiteHandler(lookup, shared.groupFilters()));
         table.put(ApiKey.CLAIM, new ClaimHandler(lookup, node.sendGate(), nanos, counters.claims()));
         table.put(ApiKey.CLAIM_BATCH, new ClaimBatchHandler(lookup, node.sendGate(), counters.claims()));
         table.put(ApiKey.SETTLE_CLAIM, new SettleClaimHandler(lookup, counters.claims()));

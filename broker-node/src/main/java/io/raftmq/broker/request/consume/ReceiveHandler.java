@@ -58,6 +58,7 @@ final class ReceiveHandler implements ApiHandler<ReceiveRequest> {
             if (filter == null) {
                 return;
             }
+            SyncLiteHandler.requireBinding(partitions.image(), asked);
             long now = monotonicNanos.getAsLong();
 
             partition.submit(call, leader -> {

@@ -54,7 +54,7 @@ final class ReceivePoll implements Poll {
     private final GroupFilters filters;
     private final long arrivedNanos;
     private final long deadlineNanos;
-    /** Receives with one version have the same filter. */
+    /** Receives with one version have the same filter. Those of a lite group differ by member. */
     private final String fate;
 
     private final FlowControl flow;
@@ -87,7 +87,10 @@ final class ReceivePoll implements Poll {
         this.call = call;
         this.partition = partition;
         this.request = request;
-        this.fate = request.getGroup() + ' ' + request.getSubscriptionVersion();
+        this.fate = request.getGroup()
+                + ' '
+                + request.getSubscriptionVersion()
+                + (request.getLite() ? " " + request.getMember() : "");
         this.resolved = resolved;
         this.filters = filters;
         this.arrivedNanos = arrivedNanos;
@@ -208,7 +211,7 @@ final class ReceivePoll implements Poll {
             }
             retryAtMs = sifting != null && sifting.hasLeftDue()
                     ? leader.nowMs() + LOOK_AGAIN_MS
-                    : leader.leader().nextVisibleAt(request.getGroup());
+                    : leader.leader().nextVisibleAt(request);
             return Attempt.WAITING;
         }
         answer(leader, received);
@@ -357,7 +360,9 @@ final class ReceivePoll implements Poll {
     }
 
     private void send(LeaderContext leader, Received received) {
-        ReceiveResponse.Builder header = ReceiveResponse.newBuilder().addAllSuspects(received.suspects());
+        ReceiveResponse.Builder header = ReceiveResponse.newBuilder()
+                .addAllSuspects(received.suspects())
+                .addAllLiteTopics(received.liteTopics());
         received.leases()
                 .forEach(run -> header.addLeases(Lease.newBuilder()
                         .setFirstOffset(run.firstOffset())

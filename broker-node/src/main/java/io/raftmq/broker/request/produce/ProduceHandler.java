@@ -102,6 +102,9 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
             if (!flow.admitsSend(call, request.getTopicUid(), count, bytes)) {
                 return;
             }
+            if (topic != null && topic.config().attributes().isLite()) {
+                leader.leader().lite().index(leader.nowMs());
+            }
             leader.leader().room().limit(stateLimit);
             Decision<Produced> decision = decide(leader, request, retries, batch, window, owner);
             if (decision instanceof Decision.Done<Produced> done

@@ -21,6 +21,7 @@ import io.raftmq.broker.partition.model.keyed.Due;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Tally;
+import io.raftmq.broker.partition.model.lite.LaneRun;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
@@ -75,6 +76,13 @@ public final class RecordSamples {
             new RestoreRecord.RewindClassic(Map.of("billing", 300L)),
             new RestoreRecord.ReuseOffsets(),
             new RestoreRecord.ReuseOffsetsAgain(),
+            new LiteRecord.StartLite(List.of(new LaneRun(-7, 300, 2), new LaneRun(0, 302, 1))),
+            new LiteRecord.OpenLite(3),
+            new LiteRecord.SubscribeLite(3, "host@1", "chat-17", LiteRecord.Change.ADD),
+            new LiteRecord.SubscribeLite(3, "host@2", "chat-17", LiteRecord.Change.TAKE_OVER),
+            new LiteRecord.SubscribeLite(3, "host@1", "chat-17", LiteRecord.Change.REMOVE),
+            new LiteRecord.AdvanceLite(3, List.of(new LaneRun(-7, 300, 2), new LaneRun(9, 20, 1))),
+            new LiteRecord.MoveLite(3, -7, 1L << 40),
             new TimeRecord.SetTimeline(
                     Timeline.NONE.with(Jump.gap(1_000, 900_000)).setBack(300_000)),
             new TimeRecord.Delays(List.of(10_000L, 0L, 300L)),

@@ -3,6 +3,7 @@ package io.raftmq.broker.partition.model.group;
 import io.raftmq.broker.partition.model.deadletter.DeadLetterCounts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,8 @@ public final class ConsumerGroup {
     private long leaseFloor;
     private @Nullable CommittedOffset committed;
     private long committedMs;
+    private int liteGeneration;
+    private @Nullable LaneCursors laneCursors;
 
     /**
      * A new group.
@@ -53,6 +56,7 @@ public final class ConsumerGroup {
         subscriptionVersion = original.subscriptionVersion;
         committed = original.committed;
         committedMs = original.committedMs;
+        liteGeneration = original.liteGeneration;
         spilled = original.spilled.copy();
         table = original.table.copy(spilled);
         cursors = original.cursors.copy();
@@ -91,6 +95,34 @@ public final class ConsumerGroup {
     /** The next offset of which no message with that priority was delivered; 0 is the cursor of all others. */
     public long cursor(int priority) {
         return cursors.of(priority);
+    }
+
+    /** Whether each lane has its own cursor. The group's cursor then stands for the lanes without one, and moves only by resets and trims. */
+    public boolean isLite() {
+        return liteGeneration > 0;
+    }
+
+    /** Rises with each reset, which drops the lanes' cursors; 0 unless the group is lite. */
+    public int liteGeneration() {
+        return liteGeneration;
+    }
+
+    /** Only for a lite group. */
+    public long laneCursor(long lane) {
+        return Objects.requireNonNull(laneCursors).of(this, lane);
+    }
+
+    public void attach(LaneCursors stored) {
+        laneCursors = stored;
+    }
+
+    public void restoreLite(int generation) {
+        liteGeneration = generation;
+    }
+
+    public void makeLite(GroupChanges changes) {
+        liteGeneration = 1;
+        changes.headChanged(this);
     }
 
     /** Whether messages with a priority were delivered ahead of the cursor. */
@@ -195,6 +227,10 @@ public final class ConsumerGroup {
 
     /** Puts the cursor at {@code offset}, forgets what was outstanding, and voids all leases below {@code newLeaseFloor}. */
     public void startAt(long offset, long newLeaseFloor, GroupChanges changes) {
+        if (isLite()) {
+            Objects.requireNonNull(laneCursors).discard(this);
+            liteGeneration++;
+        }
         spilled.clear();
         table.cut(Long.MIN_VALUE, Long.MAX_VALUE, change(changes));
         cursors.setAll(offset);
@@ -272,7 +308,7 @@ public final class ConsumerGroup {
                 known += run.count();
                 finished.add(run.range());
             }
-            if (known < range.count() && range.end() > cursor()) {
+            if (known < range.count() && range.end() > cursor() && !isLite()) {
                 if (range.first() > cursor()) {
                     change.offer(cursor(), (int) (range.first() - cursor()), 0);
                 }
@@ -284,6 +320,13 @@ public final class ConsumerGroup {
         }
         change.settle(nowMs);
         return finished;
+    }
+
+    /** Adds parked runs to their lanes. The first of a free lane is due from {@code nowMs}. */
+    public void park(List<Run> runs, long nowMs, GroupChanges changes) {
+        OutstandingChange change = change(changes);
+        runs.forEach(run -> table.add(run, change));
+        change.settle(nowMs);
     }
 
     /** Marks leased messages of lanes as acknowledged, for as long as their lease lasts. */
@@ -325,6 +368,31 @@ public final class ConsumerGroup {
         change.settle(nowMs);
     }
 
+    /** The same in a lane, unless that is 0. It goes before the lane's later messages, whose leases end. */
+    public void offerAgain(long offset, long lane, long nowMs, GroupChanges changes) {
+        if (lane == 0) {
+            offerAgain(offset, nowMs, changes);
+            return;
+        }
+        OutstandingChange change = change(changes);
+        table.cut(offset, offset + 1, change);
+        change.settle(nowMs);
+        List<OffsetRange> later = new ArrayList<>();
+        for (Run run = lanes().headRun(lane); run != null && run.leased(); run = lanes().next(run)) {
+            if (run.first() > offset) {
+                later.add(run.range());
+            }
+        }
+        change.handBack(later, nowMs);
+        change.settle(nowMs);
+        table.add(
+                offset < lanes().head(lane)
+                        ? new Run(offset, 1, 0, 0, nowMs, false, lane)
+                        : Run.parked(offset, 1, 0, lane),
+                change);
+        change.settle(nowMs);
+    }
+
     /** A message that is behind the cursor and not outstanding is due again, after so many failed attempts. */
     public void retry(long offset, int attempts, long nowMs, GroupChanges changes) {
         OutstandingChange change = change(changes);
@@ -347,7 +415,7 @@ public final class ConsumerGroup {
     /** The waiting retries in the ranges leave memory, with their lanes. */
     public void spill(List<OffsetRange> ranges, GroupChanges changes) {
         OutstandingChange change = change(changes);
-        ranges.forEach(range -> table.spill(range.first(), range.end(), change));
+        ranges.forEach(range -> table.spill(range.first(), range.end(), isLite(), change));
         change.settle(0);
     }
 

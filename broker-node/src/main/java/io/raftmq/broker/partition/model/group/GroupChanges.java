@@ -17,6 +17,9 @@ public interface GroupChanges extends KeptChanges {
     /** A run is new, or the one that began at its first offset is now this. */
     default void runPut(ConsumerGroup group, Run run) {}
 
+    /** The outstanding messages of a lane. */
+    default void laneChanged(ConsumerGroup group, long lane) {}
+
     /** No run begins at {@code first} any more. */
     default void runRemoved(ConsumerGroup group, long first) {}
 }

@@ -136,6 +136,9 @@ public final class GroupInvariants {
             if (head && run.isParked()) {
                 throw violation("a lane begins with the parked " + run);
             }
+            if (group.isLite() && run.lane() != 0 && run.end() > Math.max(start, group.laneCursor(run.lane()))) {
+                throw violation("its lane's cursor has not passed " + run);
+            }
             if (run.ackDeferred() && (head || !run.leased())) {
                 throw violation("no ack can complete " + run);
             }

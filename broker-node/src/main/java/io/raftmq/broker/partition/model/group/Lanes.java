@@ -148,6 +148,21 @@ public final class Lanes {
         return runs.isEmpty() ? -1 : runs.get(0).first();
     }
 
+    /** Null if the lane is free. */
+    public @Nullable Run headRun(long lane) {
+        TreeMap<Long, Run> ofLane = byLane.get(lane);
+        return ofLane != null
+                ? ofLane.firstEntry().getValue()
+                : spilled.lane(lane).stream().findFirst().orElse(null);
+    }
+
+    /** All runs of a lane, by offset. */
+    public List<Run> runs(long lane) {
+        List<Run> runs = new ArrayList<>(isResident(lane) ? byOffset(lane).values() : spilled.lane(lane));
+        runs.addAll(spilled.tails().first(lane, Long.MAX_VALUE, Integer.MAX_VALUE));
+        return runs;
+    }
+
     /** The resident messages that directly follow this part of a run in its lane; null if there are none. */
     public @Nullable Run next(Run part) {
         NavigableMap<Long, Run> ofLane = byOffset(part.lane());
@@ -199,6 +214,7 @@ public final class Lanes {
         }
         touched = new LinkedHashSet<>();
         for (long lane : lanes) {
+            changes.laneChanged(lane);
             if (!isResident(lane)) {
                 table.refill(lane, changes);
             }

@@ -32,6 +32,11 @@ final class OutstandingChange implements OutstandingTable.Changes {
         told.runRemoved(group, first);
     }
 
+    @Override
+    public void laneChanged(long lane) {
+        told.laneChanged(group, lane);
+    }
+
     /** The last step of each change: brings the lanes it touched into order. */
     void settle(long readyAtMs) {
         table.lanes().settle(readyAtMs, this);

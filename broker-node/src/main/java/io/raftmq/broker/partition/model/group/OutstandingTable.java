@@ -32,6 +32,8 @@ public final class OutstandingTable {
         void put(Run run);
 
         void removed(long first);
+
+        default void laneChanged(long lane) {}
     }
 
     private final TreeMap<Long, Run> byOffset = new TreeMap<>();
@@ -87,6 +89,11 @@ public final class OutstandingTable {
 
     public int leasedRuns() {
         return leased.size();
+    }
+
+    /** The resident runs that are neither leased nor parked. */
+    public List<Run> residentWaiting() {
+        return List.copyOf(waiting);
     }
 
     /** The resident runs that have failed and wait for their next attempt. */
@@ -194,9 +201,9 @@ public final class OutstandingTable {
     }
 
     /** Spills the resident retries that overlap [from, to), whole and with their lanes. */
-    void spill(long from, long to, Changes changes) {
+    void spill(long from, long to, boolean unfailedToo, Changes changes) {
         for (Run run : new ArrayList<>(overlapping(from, to))) {
-            if (run.isFailed() && byOffset.containsKey(run.first())) {
+            if ((run.isFailed() || (unfailedToo && waiting.contains(run))) && byOffset.containsKey(run.first())) {
                 List<Run> together = run.lane() == 0 ? List.of(run) : lanes.residentRuns(run.lane());
                 for (Run each : together) {
                     delete(each);
@@ -235,6 +242,7 @@ public final class OutstandingTable {
         boolean inTail = spilled.tails().covering(run) != null;
         if (inTail && run.isParked()) {
             spilled.tails().add(run);
+            changes.laneChanged(run.lane());
             return;
         }
         if (run.lane() != 0 && !lanes.isResident(run.lane())) {
@@ -280,6 +288,7 @@ public final class OutstandingTable {
         for (Run row : spilled.overlapping(from, to, Integer.MAX_VALUE)) {
             if (spilled.tails().covering(row) != null) {
                 parts.add(spilled.tails().cut(row, from, to));
+                changes.laneChanged(row.lane());
             } else {
                 spilled.take(row).forEach(run -> join(run, changes));
             }

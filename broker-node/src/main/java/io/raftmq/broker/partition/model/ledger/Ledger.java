@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,6 +166,35 @@ public final class Ledger {
         if (reopened > 0) {
             distrustLetters(offset, nextLetter);
         }
+    }
+
+    /**
+     * Makes some of the finished offsets in [from, to) unfinished again.
+     *
+     * @param reopened counts them in a part of that range
+     */
+    public void reopenSome(long from, long to, LongBinaryOperator reopened, long nextLetter) {
+        LongBinaryOperator within = (first, end) -> Math.max(from, first) < Math.min(to, end)
+                ? reopened.applyAsLong(Math.max(from, first), Math.min(to, end))
+                : 0;
+        long total = within.applyAsLong(from, to);
+        if (total == 0) {
+            return;
+        }
+        List<Tally> tallies = all(settled);
+        long dropped = 0;
+        for (Tally tally : tallies) {
+            long doubtful = within.applyAsLong(tally.first(), tally.end());
+            for (Tally other : tallies) {
+                if (other.isDense() && other.disposition() != tally.disposition()) {
+                    doubtful -= within.applyAsLong(
+                            Math.max(tally.first(), other.first()), Math.min(tally.end(), other.end()));
+                }
+            }
+            dropped += settled(tally.disposition()).reduce(tally, doubtful);
+        }
+        unplaced = Math.max(0, unplaced + dropped - total);
+        distrustLetters(from, nextLetter);
     }
 
     private static long certainFrom(Tally tally, long offset) {

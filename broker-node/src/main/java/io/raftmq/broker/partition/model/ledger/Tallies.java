@@ -69,6 +69,16 @@ public final class Tallies {
         }
     }
 
+    /** Lowers a tally's count by up to so much, and returns by how much. */
+    long reduce(Tally tally, long by) {
+        if (by >= tally.count()) {
+            tallies.remove(tally);
+            return tally.count();
+        }
+        tallies.set(tallies.indexOf(tally), tally.withCount(tally.count() - by));
+        return by;
+    }
+
     /** Removes and returns what is certain to lie below the offset. */
     public List<Tally> takeBelow(long offset) {
         return take(tallies.subList(0, split(offset, Long.MAX_VALUE)));

@@ -1,0 +1,102 @@
+package io.raftmq.broker.partition.decide;
+
+import io.raftmq.broker.partition.format.LiteRecord;
+import io.raftmq.broker.partition.format.LiteRecord.SubscribeLite;
+import io.raftmq.broker.partition.model.deadletter.DeadReason;
+import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.model.lite.LiteSubscription;
+import io.raftmq.broker.partition.state.LiteSubscriptions;
+import io.raftmq.broker.partition.state.PartitionState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
+
+/** Removes the subscriptions of silent members, and the retries that they leave behind retention. Each round is bounded. */
+final class LiteSweep {
+    static final long SILENT_MS = 180_000;
+    private static final int PAGE = 1_000;
+    private static final int MAX_REMOVALS = 10_000;
+    private static final String NOTE = "its lite topic had no subscriber when retention ended";
+
+    private static final class Progress {
+        /** A member enters when a round first finds it, so a new leader gives each the full time. */
+        final Map<String, Long> heardMs = new HashMap<>();
+
+        String afterMember = "";
+        long fromOffset;
+    }
+
+    private final Pipeline pipeline;
+    private final DeadLetterDecider deadLetters;
+    /** An entry ends with its group, or with the leader's view. */
+    private final Map<ConsumerGroup, Progress> groups = new WeakHashMap<>();
+
+    LiteSweep(Pipeline pipeline, DeadLetterDecider deadLetters) {
+        this.pipeline = pipeline;
+        this.deadLetters = deadLetters;
+    }
+
+    void heard(ConsumerGroup group, String member, long time) {
+        Progress progress = groups.get(group);
+        if (progress != null) {
+            progress.heardMs.replace(member, time);
+        }
+    }
+
+    void run(long time) {
+        PartitionState view = pipeline.view();
+        for (ConsumerGroup known : view.groups.all()) {
+            if (known.isLite() && pipeline.refused() == null) {
+                ConsumerGroup group = Objects.requireNonNull(view.groups.find(known.number(), view.head.logStart()));
+                Progress progress = groups.computeIfAbsent(group, absent -> new Progress());
+                removeSilent(group.number(), progress, time);
+                buryAbandoned(group, progress, time);
+            }
+        }
+    }
+
+    private void removeSilent(int group, Progress progress, long time) {
+        LiteSubscriptions subscriptions = pipeline.view().lite.subscriptions;
+        List<String> page = subscriptions.members(group, progress.afterMember, PAGE);
+        int removed = 0;
+        for (String member : page) {
+            if (removed >= MAX_REMOVALS) {
+                return;
+            }
+            if (time - progress.heardMs.computeIfAbsent(member, first -> time) >= SILENT_MS) {
+                for (LiteSubscription each : subscriptions.of(group, member)) {
+                    pipeline.append(new SubscribeLite(group, member, each.name(), LiteRecord.Change.REMOVE), time);
+                    removed++;
+                }
+            }
+            progress.afterMember = member;
+        }
+        if (page.size() < PAGE) {
+            progress.afterMember = "";
+            progress.heardMs
+                    .entrySet()
+                    .removeIf(heard ->
+                            time - heard.getValue() >= SILENT_MS && !subscriptions.hasMember(group, heard.getKey()));
+        }
+    }
+
+    /** Otherwise they would pin their batches forever. */
+    private void buryAbandoned(ConsumerGroup group, Progress progress, long time) {
+        PartitionState view = pipeline.view();
+        List<Run> page = progress.fromOffset < view.head.logStart()
+                ? group.outstanding().within(progress.fromOffset, view.head.logStart(), PAGE)
+                : List.of();
+        progress.fromOffset = page.size() < PAGE ? 0 : page.get(PAGE - 1).end();
+        List<Run> abandoned = page.stream()
+                .filter(run -> !run.leased()
+                        && view.lite
+                                .subscriptions
+                                .subscribers(group.number(), run.lane())
+                                .isEmpty())
+                .toList();
+        deadLetters.bury(group, abandoned, DeadReason.EXPIRED, NOTE, time);
+    }
+}

@@ -1,0 +1,218 @@
+package io.raftmq.broker.partition.format;
+
+import io.raftmq.broker.partition.model.lite.LaneRun;
+import io.raftmq.broker.partition.model.lite.LiteSubscribers;
+import io.raftmq.broker.partition.model.lite.LiteSubscription;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of lite topics. None of them is loaded with the state.
+ *
+ * <pre>
+ * 73 lane(8)                                a lane's last run ({@link IndexedRun})
+ * 74 lane(8) endOffset(8)                   one of its earlier runs
+ * 75 endOffset(8)                           the runs of a batch
+ * 76 group(4) generation(4) lane(8)         a cursor
+ * 77 group(4) generation(4)                 {@link CursorTotals}
+ * 78 group(4) lane(8)                       a lite topic's name and subscribers
+ * 79 group(4) length(2) member lane(8)      a subscription: name, time, whether it was evicted
+ * 7A group(4) member                        {@link MemberTotals}
+ * 7B group(4)                               the number of the group's rows in 79
+ * 7C group(4) letter(8)                     the lane of a dead letter
+ * </pre>
+ */
+public final class LiteLayout {
+    private static final byte LAST_RUN = 0x73;
+    private static final byte EARLIER_RUN = 0x74;
+    private static final byte BATCH = 0x75;
+    private static final byte CURSOR = 0x76;
+    private static final byte CURSOR_TOTALS = 0x77;
+    private static final byte SUBSCRIBERS = 0x78;
+    private static final byte SUBSCRIPTION = 0x79;
+    private static final byte MEMBER = 0x7A;
+    private static final byte SUBSCRIPTION_COUNT = 0x7B;
+    private static final byte LETTER = 0x7C;
+    private static final int GROUP_PREFIX = 5;
+
+    private LiteLayout() {}
+
+    /**
+     * @param rank numbers the lane's messages consecutively, from any origin; this is the first one's
+     * @param previousEnd in a lane's last run: where the one before it ends, or 0
+     */
+    public record IndexedRun(long first, int count, long rank, long previousEnd) {
+        public long end() {
+            return first + count;
+        }
+
+        public byte[] encode() {
+            return new ByteSink(48)
+                    .varint(first)
+                    .varint(count)
+                    .zigzag(rank)
+                    .varint(previousEnd)
+                    .toArray();
+        }
+
+        public static IndexedRun decode(byte[] value) {
+            ByteSource from = new ByteSource(value);
+            return new IndexedRun(from.varint(), from.varint(1, Integer.MAX_VALUE), from.zigzag(), from.varint());
+        }
+    }
+
+    /** @param ahead how many more retained messages the cursors have passed than the group's own cursor; may be negative */
+    public record CursorTotals(long cursors, long ahead) {
+        public byte[] encode() {
+            return new ByteSink(24).varint(cursors).zigzag(ahead).toArray();
+        }
+
+        public static CursorTotals decode(byte @Nullable [] value) {
+            if (value == null) {
+                return new CursorTotals(0, 0);
+            }
+            ByteSource from = new ByteSource(value);
+            return new CursorTotals(from.varint(), from.zigzag());
+        }
+    }
+
+    /** A member's subscriptions, and those of them that were not evicted. */
+    public record MemberTotals(long rows, long active) {
+        public byte[] encode() {
+            return new ByteSink(24).varint(rows).varint(active).toArray();
+        }
+
+        public static MemberTotals decode(byte @Nullable [] value) {
+            if (value == null) {
+                return new MemberTotals(0, 0);
+            }
+            ByteSource from = new ByteSource(value);
+            return new MemberTotals(from.varint(), from.varint());
+        }
+    }
+
+    public static byte[] lastRunKey(long lane) {
+        return ByteBuffer.allocate(9).put(LAST_RUN).putLong(lane).array();
+    }
+
+    public static byte[] earlierRunKey(long lane, long end) {
+        return ByteBuffer.allocate(17)
+                .put(EARLIER_RUN)
+                .putLong(lane)
+                .putLong(end)
+                .array();
+    }
+
+    public static byte[] batchKey(long end) {
+        return ByteBuffer.allocate(9).put(BATCH).putLong(end).array();
+    }
+
+    public static byte[] cursorKey(int group, int generation, long lane) {
+        return key(CURSOR, group, 12).putInt(generation).putLong(lane).array();
+    }
+
+    public static byte[] cursorTotalsKey(int group, int generation) {
+        return key(CURSOR_TOTALS, group, 4).putInt(generation).array();
+    }
+
+    public static byte[] subscribersKey(int group, long lane) {
+        return key(SUBSCRIBERS, group, 8).putLong(lane).array();
+    }
+
+    public static byte[] subscriptionKey(int group, String member, long lane) {
+        byte[] id = member.getBytes(StandardCharsets.UTF_8);
+        return key(SUBSCRIPTION, group, 10 + id.length)
+                .putShort((short) id.length)
+                .put(id)
+                .putLong(lane)
+                .array();
+    }
+
+    public static byte[] memberKey(int group, String member) {
+        byte[] id = member.getBytes(StandardCharsets.UTF_8);
+        return key(MEMBER, group, id.length).put(id).array();
+    }
+
+    public static byte[] subscriptionCountKey(int group) {
+        return key(SUBSCRIPTION_COUNT, group, 0).array();
+    }
+
+    public static byte[] letterKey(int group, long letter) {
+        return key(LETTER, group, 8).putLong(letter).array();
+    }
+
+    /** Passes each key range that belongs to the group. */
+    public static void rangesOf(int group, BiConsumer<byte[], byte[]> range) {
+        for (byte kind = CURSOR; kind <= LETTER; kind++) {
+            range.accept(key(kind, group, 0).array(), key(kind, group + 1, 0).array());
+        }
+    }
+
+    /** The least key above this one. */
+    public static byte[] after(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
+
+    /** For keys that end with a lane. */
+    public static long laneOf(byte[] key) {
+        return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
+    }
+
+    public static String memberOf(byte[] key) {
+        return new String(key, GROUP_PREFIX, key.length - GROUP_PREFIX, StandardCharsets.UTF_8);
+    }
+
+    public static byte[] number(long value) {
+        return new ByteSink(10).zigzag(value).toArray();
+    }
+
+    public static long number(byte @Nullable [] value, long absent) {
+        return value == null ? absent : new ByteSource(value).zigzag();
+    }
+
+    public static byte[] runs(List<LaneRun> runs) {
+        return LiteCodec.runs(runs, new ByteSink(24 + 10 * runs.size())).toArray();
+    }
+
+    public static List<LaneRun> runs(byte[] value) {
+        return LiteCodec.runs(new ByteSource(value));
+    }
+
+    public static byte[] subscribers(LiteSubscribers subscribers) {
+        ByteSink to = new ByteSink(128).text(subscribers.name());
+        subscribers.members().forEach(to::text);
+        return to.toArray();
+    }
+
+    public static LiteSubscribers subscribers(byte[] value) {
+        ByteSource from = new ByteSource(value);
+        String name = from.text(LiteCodec.MAX_TEXT_BYTES);
+        List<String> members = new ArrayList<>(1);
+        while (from.left() > 0) {
+            members.add(from.text(LiteCodec.MAX_TEXT_BYTES));
+        }
+        return new LiteSubscribers(name, members);
+    }
+
+    public static byte[] subscription(LiteSubscription subscription) {
+        return new ByteSink(96)
+                .text(subscription.name())
+                .varint(subscription.sinceMs())
+                .u8(subscription.evicted() ? 1 : 0)
+                .toArray();
+    }
+
+    public static LiteSubscription subscription(byte[] value) {
+        ByteSource from = new ByteSource(value);
+        return new LiteSubscription(from.text(LiteCodec.MAX_TEXT_BYTES), from.varint(), from.u8() != 0);
+    }
+
+    private static ByteBuffer key(byte kind, int group, int more) {
+        return ByteBuffer.allocate(GROUP_PREFIX + more).put(kind).putInt(group);
+    }
+}
