@@ -361,8 +361,10 @@ class ConsoleTest {
                 "dead-letter-retention",
                 "none",
                 "expired-to",
-                "NOWHERE");
-        assertThat(page("/groups/audit")).contains("1s*2.0..10m", "Retried forever");
+                "NOWHERE",
+                "canary-property",
+                "lane");
+        assertThat(page("/groups/audit")).contains("1s*2.0..10m", "Retried forever", "No canary is running.");
         assertThat(post(
                                 "boss",
                                 "/actions/group-reset",

@@ -148,6 +148,22 @@ public interface Admin {
     }
 
     /**
+     * Sets the message property that marks a group's canaries. A member whose SQL filter requires a value of it, as in
+     * {@code env = 'gray'}, is a canary: the group's stable members get its messages only once it has left. The group must be a shared or
+     * a classic clustering group, and need not have had a member yet.
+     *
+     * @param property empty or {@code none} to remove it
+     */
+    default void setCanaryProperty(String group, String property) {
+        throw new UnsupportedOperationException("setCanaryProperty");
+    }
+
+    /** Returns a group's canary property and its canaries. The group need not exist. */
+    default GroupCanaries groupCanaries(String group) {
+        throw new UnsupportedOperationException("groupCanaries");
+    }
+
+    /**
      * Applies the non-null components of {@code change} to a consumer group. The group need not have had a member yet.
      *
      * @return all of the group's settings after the change

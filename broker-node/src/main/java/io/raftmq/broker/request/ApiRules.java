@@ -152,6 +152,7 @@ final class ApiRules {
             asked.toBe(q.getGroup());
             q.getSubscriptionsList().forEach(subscription -> asked.toReceiveFrom(subscription.getTopic()));
             q.getMembers().getFiltersList().forEach(filter -> asked.toReceiveFrom(filter.getTopic()));
+            q.getRetiredList().forEach(filter -> asked.toReceiveFrom(filter.getTopic()));
         });
         group(ApiKey.CLASSIC_QUEUE, ClassicQueueRequest::getTopicUid, ClassicQueueRequest::getGroup);
         rule(ApiKey.UNSUBSCRIBE, (q, asked) -> asked.toBe(q.getGroup()));

@@ -8,6 +8,7 @@ import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Quota;
 import io.raftmq.client.TopicPermission;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.ops.GroupOps;
 import io.raftmq.client.ops.QuotaOps;
 import io.raftmq.client.ops.Syntax;
 import io.raftmq.client.ops.Warned;
@@ -67,6 +68,10 @@ public record AdminParams(Params params, UnaryOperator<String> naming) {
                 choice("expiredTo", GroupSettings.ExpiredTo.class),
                 null,
                 value("defaults", Function.identity()));
+    }
+
+    public Warned<GroupSettings> alterGroup(Admin admin, String group) {
+        return GroupOps.alter(admin, group, groupSettings(), value("canaryProperty", Function.identity()));
     }
 
     public Warned<Quota> setQuota(Admin admin, Quota.Kind kind, String name) {

@@ -11,6 +11,7 @@ import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
 import io.raftmq.client.Deletion;
 import io.raftmq.client.Diagnosis;
+import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupLedger;
@@ -329,6 +330,16 @@ public final class ClusterAdmin implements Admin {
     @Override
     public Optional<GroupDescription> describeGroup(String group) {
         return groups.describe(group);
+    }
+
+    @Override
+    public void setCanaryProperty(String group, String property) {
+        groups.setCanaryProperty(group, property);
+    }
+
+    @Override
+    public GroupCanaries groupCanaries(String group) {
+        return groups.canaries(group);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftmq.client.admin;
 
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.FailureCode;
+import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.HiddenRefusal;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 /** Consumer groups: looked at, changed and deleted, and how far they are. Thread-safe. */
 final class GroupCalls {
     private static final int DEFAULTS_LEVEL = 5;
+    private static final int CANARIES_LEVEL = 5;
 
     private final MetadataCalls metadata;
     private final TopicCalls topics;
@@ -93,6 +95,24 @@ final class GroupCalls {
                 .setChange(GroupSettingsWire.of(change))
                 .build();
         return GroupSettingsWire.from(metadata.call(ApiKey.ALTER_GROUP, request).getSettings());
+    }
+
+    void setCanaryProperty(String group, String property) {
+        topics.requireUpgraded("setting a canary property", CANARIES_LEVEL, List.of());
+        AlterGroupRequest.Builder request = AlterGroupRequest.newBuilder().setGroup(group);
+        request.getChangeBuilder().setCanaryProperty(property);
+        metadata.call(ApiKey.ALTER_GROUP, request.build());
+    }
+
+    GroupCanaries canaries(String group) {
+        return find(group)
+                .map(found -> new GroupCanaries(
+                        found.getSettings().getCanaryProperty(),
+                        found.getCanariesList().stream()
+                                .map(each -> new GroupCanaries.Canary(
+                                        each.getTopic(), each.getFilter(), each.getMembersList()))
+                                .toList()))
+                .orElse(GroupCanaries.NONE);
     }
 
     void delete(String group) {

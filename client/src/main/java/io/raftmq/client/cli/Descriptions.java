@@ -3,6 +3,7 @@ package io.raftmq.client.cli;
 import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.ClusterSettings;
 import io.raftmq.client.CurrentMessage;
+import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.RetryPolicy;
@@ -137,6 +138,7 @@ final class Descriptions {
                 + ", members " + group.members()
                 + ", lag " + report.lag() + (filtered > 0 ? ", dropped by the filter " + filtered : "") + "\nsettings: "
                 + (group.classic() ? classicText(group.settings()) : text(group.settings()))
+                + text(report.canaries())
                 + report.refusals().stream()
                         .map(refusal -> "\n" + GroupReport.text(refusal))
                         .collect(Collectors.joining())
@@ -146,6 +148,18 @@ final class Descriptions {
         return Shown.of(
                 progress.isEmpty() ? text : text + "\n" + table + SlowestMembers.note(group, progress),
                 GroupJson.GROUP.json(report));
+    }
+
+    /** Continues a line of settings. */
+    static String text(GroupCanaries of) {
+        return (of.property().isEmpty() ? "" : ", canary property " + of.property())
+                + of.canaries().stream()
+                        .map(canary -> "\ncanary: "
+                                + Printable.line("topic " + canary.topic() + ", " + canary.filter() + ", "
+                                        + (canary.members().isEmpty()
+                                                ? "has just left"
+                                                : "members " + canary.members())))
+                        .collect(Collectors.joining());
     }
 
     static String mode(GroupDescription group) {

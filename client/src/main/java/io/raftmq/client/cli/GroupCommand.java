@@ -138,7 +138,7 @@ final class GroupCommand {
         try (RaftMqClient client = root.connect()) {
             Supplier<Loss> loss = () -> Losses.ofAlteringGroup(client.admin(), group, change);
             if (options.allowsChange(root, loss, "Shorten the dead letter retention of " + group + "?")) {
-                root.print(change(client.admin(), group, change));
+                root.print(change(client.admin(), group, change, GroupSettingsOptions.canaryProperty(settings)));
             }
         }
         return ExitCodes.OK;
@@ -155,20 +155,25 @@ final class GroupCommand {
     }
 
     private int change(String group, GroupSettings change) {
-        return root.show(admin -> change(admin, group, change));
+        return root.show(admin -> change(admin, group, change, null));
     }
 
-    private Shown change(Admin admin, String group, GroupSettings change) {
+    private Shown change(Admin admin, String group, GroupSettings change, @Nullable String canaryProperty) {
         Optional<GroupDescription> before = admin.describeGroup(group);
-        Warned<GroupSettings> altered = GroupOps.alter(admin, group, change);
+        Warned<GroupSettings> altered = GroupOps.alter(admin, group, change, canaryProperty);
         GroupSettings now = root.warnOf(altered);
-        if (change.equals(GroupSettings.unchanged())) {
+        if (change.equals(GroupSettings.unchanged()) && canaryProperty == null) {
             root.warn(Warned.NOTHING_GIVEN);
         }
         before.ifPresent(known -> warnOfNoEffect(known, change));
 
         boolean classic = before.isPresent() && before.get().classic();
-        String text = classic && change.paused() != null ? Descriptions.classicText(now) : Descriptions.text(now);
+        boolean brief = classic
+                && (change.paused() != null || (canaryProperty != null && change.equals(GroupSettings.unchanged())));
+        String text = (brief ? Descriptions.classicText(now) : Descriptions.text(now))
+                + (canaryProperty == null
+                        ? ""
+                        : ", canary property " + (canaryProperty.isEmpty() ? "none" : canaryProperty));
         String unused =
                 altered.warnings().isEmpty() || change.paused() == null ? "" : ", but no consumer has joined it";
         return Shown.of("group " + group + ": " + text + unused, GroupJson.SETTINGS.json(now));

@@ -52,6 +52,17 @@ final class GroupSettingsOptions {
                     "The release whose defaults the group has, such as 0.2.0, or 'cluster' to follow defaults.release")
     private @Nullable String defaults;
 
+    @Option(
+            names = "--canary-property",
+            paramLabel = "NAME",
+            description = "Message property that marks canaries, or 'none' (the default). A member whose SQL filter"
+                    + " requires a value of it gets those messages instead of the other members")
+    private @Nullable String canaryProperty;
+
+    static @Nullable String canaryProperty(@Nullable GroupSettingsOptions given) {
+        return given == null ? null : given.canaryProperty;
+    }
+
     static GroupSettings change(@Nullable GroupSettingsOptions given) {
         return given == null
                 ? GroupSettings.unchanged()

@@ -48,6 +48,15 @@ public final class GroupOps {
         return new Warned<>(admin.alterGroup(group, change), warnings);
     }
 
+    /** @param canaryProperty null to leave it; it is set first, because the group's mode may refuse it */
+    public static Warned<GroupSettings> alter(
+            Admin admin, String group, GroupSettings change, @Nullable String canaryProperty) {
+        if (canaryProperty != null) {
+            admin.setCanaryProperty(group, canaryProperty);
+        }
+        return alter(admin, group, change);
+    }
+
     public static Warned<GroupSettings> setPaused(Admin admin, String group, boolean paused) {
         return alter(admin, group, GroupSettings.unchanged().withPaused(paused));
     }

@@ -2,6 +2,7 @@ package io.raftmq.client.ops;
 
 import io.raftmq.client.Admin;
 import io.raftmq.client.FailureCode;
+import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupDescription.Mode;
 import io.raftmq.client.GroupDescription.Progress;
@@ -17,7 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A group's description with its progress in each partition, and the refusals that its clients hide. */
-public record GroupReport(GroupDescription group, List<Progress> progress, List<HiddenRefusal> refusals) {
+public record GroupReport(
+        GroupDescription group, List<Progress> progress, List<HiddenRefusal> refusals, GroupCanaries canaries) {
     /** Also describes a group that only commits offsets. A null topic means all of the group's topics. */
     public static GroupReport read(Admin admin, String name, @Nullable String topic) {
         Optional<GroupDescription> registered = admin.describeGroup(name);
@@ -37,7 +39,7 @@ public record GroupReport(GroupDescription group, List<Progress> progress, List<
                                     .map(first -> "; " + text(first))
                                     .orElse(""));
         }
-        return new GroupReport(group, progress, refusals);
+        return new GroupReport(group, progress, refusals, admin.groupCanaries(name));
     }
 
     /** The member that owns or reads a partition; empty if none. */

@@ -8,6 +8,7 @@ import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
 import io.raftmq.client.FailureCode;
+import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageId;
@@ -132,6 +133,7 @@ final class FakeClient implements RaftMqClient {
                     yield description((String) arguments[0], (int) arguments[1]);
                 }
                 case "describeGroup" -> Optional.empty();
+                case "groupCanaries" -> GroupCanaries.NONE;
                 case "groupRefusals", "listGroups" -> List.of();
                 case "previewDeleteTopic" ->
                     throw new RaftMqException(FailureCode.UNKNOWN_API, false, false, "as in 0.2.0");

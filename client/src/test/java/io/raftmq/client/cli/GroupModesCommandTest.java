@@ -3,6 +3,7 @@ package io.raftmq.client.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.FailureCode;
+import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupDescription.Mode;
@@ -34,6 +35,7 @@ class GroupModesCommandTest {
         asked.add(call);
         return switch (method) {
             case "describeGroup" -> described;
+            case "groupCanaries" -> GroupCanaries.NONE;
             case "groupRefusals" -> List.of();
             case "listTopics" -> List.of("orders");
             case "groupProgress" ->

@@ -30,6 +30,9 @@ public final class GroupSettingsAnswers {
         if (settings.attributes().paused()) {
             answer.setPaused(true);
         }
+        if (!settings.attributes().canaryProperty().isEmpty()) {
+            answer.setCanaryProperty(settings.attributes().canaryProperty());
+        }
         Release defaults = settings.attributes().defaults();
         if (defaults != null) {
             answer.setDefaults(defaults.version());

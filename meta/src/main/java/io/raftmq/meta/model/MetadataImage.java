@@ -196,6 +196,11 @@ public record MetadataImage(
         return set == null ? GroupSettings.DEFAULT : set;
     }
 
+    /** Empty if the group has none. */
+    public String canaryPropertyOf(String group) {
+        return storedSettingsOf(group).attributes().canaryProperty();
+    }
+
     /** Whether a consumer gets nothing, because its group is paused or the topic is not readable. Neither needs to exist. */
     public boolean isPaused(long topicUid, String group) {
         Topic topic = topics.get(topicUid);

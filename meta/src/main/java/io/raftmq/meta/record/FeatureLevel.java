@@ -139,6 +139,9 @@ public final class FeatureLevel {
     /** From here on there are lite topics, and groups that subscribe to them. */
     public static final int LITE = 5;
 
+    /** From here on a group can have a canary property. */
+    public static final int CANARIES = 5;
+
     /** From here on nodes can have a site, and a second site can keep standby copies. */
     public static final int SITES = 4;
 

@@ -25,6 +25,7 @@ public final class GroupSettingsValues {
                 .setToolFields(settings.attributes().toolFields())
                 .setDefaultsLevel(defaults == null ? 0 : defaults.featureLevel())
                 .setChoseThreeDays(settings.attributes().choseThreeDays())
+                .setCanaryProperty(settings.attributes().canaryProperty())
                 .setMaxAttempts(settings.maxAttempts())
                 .setWhenExhausted(settings.whenExhausted().getNumber())
                 .setConsumeTimeoutMs(settings.consumeTimeoutMs())
@@ -85,7 +86,8 @@ public final class GroupSettingsValues {
                         value.getBroadcastDisabled(),
                         value.getToolFields(),
                         value.getDefaultsLevel() == 0 ? null : Release.ofLevel(value.getDefaultsLevel()),
-                        value.getChoseThreeDays()));
+                        value.getChoseThreeDays(),
+                        value.getCanaryProperty()));
     }
 
     private static LiteBinding lite(LiteBindingValue value) {

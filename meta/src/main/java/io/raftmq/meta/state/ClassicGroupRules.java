@@ -40,6 +40,9 @@ final class ClassicGroupRules {
                 "groups of RocketMQ clients need feature level " + FeatureLevel.CLASSIC_GROUPS + "; the cluster has "
                         + image.featureLevel());
         String name = Bounds.name("group", request.getGroup(), image);
+        if (request.getRetiredCount() > 0) {
+            return new Decision(CanaryRules.retire(request, image), after -> response);
+        }
         ClassicMembers members = checked(request.getMembers());
         ConsumerGroup known = image.groups().get(name);
         if (known != null && !known.classic() && request.hasMembers() && members.getIdsCount() == 0) {
@@ -98,6 +101,7 @@ final class ClassicGroupRules {
         if (known.subscribedChars() < group.subscribedChars()) {
             GroupRules.checkRoom(group, image);
         }
+        CanaryRules.remember(request.getMembers(), memory.members().use(known.name(), now));
         change.accept(group);
         return group;
     }

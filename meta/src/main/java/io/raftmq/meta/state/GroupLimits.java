@@ -60,7 +60,8 @@ final class GroupLimits {
                 change.hasDefaults() ? defaults(change.getDefaults()) : now.defaults(),
                 change.hasDeadLetterRetentionMs() && featureLevel >= FeatureLevel.GROUP_DEFAULTS
                         ? change.getDeadLetterRetentionMs() == GroupSettings.DEFAULT.deadLetterRetentionMs()
-                        : now.choseThreeDays());
+                        : now.choseThreeDays(),
+                change.hasCanaryProperty() ? CanaryRules.property(change.getCanaryProperty()) : now.canaryProperty());
     }
 
     private static @Nullable Release defaults(String choice) {

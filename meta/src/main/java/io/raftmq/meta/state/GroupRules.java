@@ -58,6 +58,7 @@ final class GroupRules {
         Bounds.check(request.getMode() != GroupMode.UNRECOGNIZED, "unknown consumer group mode");
         Bounds.check(request.getRevision() >= 0, "revision must not be negative");
         Bounds.atMost("released partitions", request.getReleasedCount(), Bounds.MAX_PARTITIONS_PER_TOPIC);
+        CanaryRules.checkMember(request, image);
         SortedMap<String, String> wanted = subscriptions(request, image);
         LiteGroupRules.checkMember(name, request.getMode(), wanted, image);
         SortedSet<String> others = memory.members().live(name, now);
@@ -117,6 +118,7 @@ final class GroupRules {
         }
         long version = group.sets().versionOf(wanted);
         memory.members().seen(name, member, version, orderly, now);
+        CanaryRules.remember(request, memory.members().use(name, now));
         change.accept(group);
         OwnerFilterRules.remember(request, memory.members().use(name, now));
         Map<GroupId, Long> released =
@@ -266,6 +268,9 @@ final class GroupRules {
                 .addAllFormerTopics(group.formerTopics())
                 .addAllConflicts(memory.members().conflicts(group.name()))
                 .addAllConflicts(SubscriptionDifferences.describe(group, use))
+                .addAllConflicts(CanaryRules.conflicts(group, image))
+                .addAllCanaries(
+                        image.canaryPropertyOf(group.name()).isEmpty() ? List.of() : CanaryRules.describe(group, use))
                 .setSubscriptionVersion(group.version())
                 .setRevision(group.revision())
                 .setAssignmentVersion(image.assignment(group).version())
@@ -277,14 +282,16 @@ final class GroupRules {
         return Decision.unchanged(answer.build());
     }
 
-    /** The stored filter, unless only others have live members that are not superseded. */
+    /** The stored filter, unless only others have live, stable members that are not superseded. */
     private static String filterInUse(ConsumerGroup group, String topic, String stored, SubscriptionUse use) {
         List<String> filters = group.sets().filtersOf(topic);
         if (filters.size() < 2) {
             return stored;
         }
         List<String> live = filters.stream()
-                .filter(filter -> group.sets().versionOf(Map.of(topic, filter)) > 0
+                .filter(filter -> !use.isCanary(new TopicFilter(topic, filter)))
+                .filter(filter -> (group.sets().versionOf(Map.of(topic, filter)) > 0
+                                || use.isCanary(new TopicFilter(topic, stored)))
                         && !use.membersWith(new TopicFilter(topic, filter)).isEmpty())
                 .toList();
         return live.isEmpty() || live.contains(stored) ? stored : live.get(0);

@@ -32,6 +32,9 @@ final class GroupSettingsRules {
             Bounds.level("choosing a group's defaults", FeatureLevel.GROUP_DEFAULTS, image);
         }
         LiteGroupRules.checkChange(name, wanted.attributes(), image);
+        if (!wanted.attributes().canaryProperty().equals(now.attributes().canaryProperty())) {
+            CanaryRules.checkSetting(name, wanted, image);
+        }
         if (wanted.fifo()) {
             Bounds.level("storing a group's FIFO flag", FeatureLevel.TAKEOVER, image);
         }

@@ -158,6 +158,9 @@ final class RestoreRules {
         } else if (record.hasGroupConfigured()) {
             String name = Bounds.name("group", record.getGroupConfigured().getName(), image);
             var unused = GroupSettingsValues.from(record.getGroupConfigured().getSettings());
+            if (!record.getGroupConfigured().getSettings().getCanaryProperty().isEmpty()) {
+                Bounds.level("restoring a group's canary property", FeatureLevel.CANARIES, image);
+            }
             return image.groupSettings().containsKey(name) ? List.of() : List.of(record);
         }
         Bounds.check(record.hasQuotaChanged(), "the backup has a kind of metadata that this version cannot restore");

@@ -34,6 +34,9 @@ final class SubscriptionDifferences {
             TopicFilter subscription = new TopicFilter(topic, filter);
             List<String> members = use.membersWith(subscription);
             subscribers += members.size();
+            if (use.isCanary(subscription)) {
+                continue;
+            }
             if (members.isEmpty()) {
                 lines.add(name(subscription) + " has no live member; for a while, messages that only it matches "
                         + (shared ? "are kept" : "stop their partitions") + " in case it returns");
@@ -44,6 +47,8 @@ final class SubscriptionDifferences {
         }
         if (subscribers == 0) {
             lines.clear();
+        } else if (inUse.isEmpty()) {
+            lines.add("topic " + topic + ": only canaries are running; the other messages wait for a stable member");
         }
         if (!group.classic() && inUse.size() > 1) {
             lines.add(

@@ -22,6 +22,9 @@ final class SubscriptionUse {
 
     private final Map<TopicFilter, Set<TopicFilter>> wider = new HashMap<>();
 
+    /** Those of canaries; in a classic group, with their members as last reported. */
+    private final Map<TopicFilter, List<String>> canaries = new HashMap<>();
+
     private long knownSince;
     private long activeSince;
 
@@ -63,8 +66,22 @@ final class SubscriptionUse {
     void retainSubscriptions(SubscriptionSets sets) {
         lastUsed.keySet().removeIf(each -> !sets.filtersOf(each.topic()).contains(each.filter()));
         extended.retainAll(lastUsed.keySet());
+        canaries.keySet().retainAll(lastUsed.keySet());
         wider.keySet().retainAll(lastUsed.keySet());
         wider.values().forEach(filters -> filters.retainAll(lastUsed.keySet()));
+    }
+
+    void setCanary(TopicFilter subscription, boolean canary, List<String> classicMembers) {
+        canaries.compute(subscription, (key, before) -> canary ? classicMembers : null);
+    }
+
+    boolean isCanary(TopicFilter subscription) {
+        return canaries.containsKey(subscription);
+    }
+
+    List<String> canariesWith(TopicFilter subscription) {
+        List<String> members = membersWith(subscription);
+        return members.contains(GroupMembers.ALL_CLASSIC) ? canaries.getOrDefault(subscription, List.of()) : members;
     }
 
     void covers(TopicFilter wide, TopicFilter narrow) {

@@ -51,11 +51,11 @@ final class GroupRoutes {
                 .with("deadLetterRetention:duration", "How long dead letters are kept, or `none` for no limit")
                 .with("expiredTo", "`NOWHERE` or `DEAD_LETTER`")
                 .with("defaults", "The release whose defaults the group has, such as `0.2.0`, or `cluster`")
+                .with("canaryProperty", "The message property that marks canaries, such as `env`, or `none`")
                 .withDryRun(in -> Losses.ofAlteringGroup(
                         in.admin(), in.group(), in.values().groupSettings()))
                 .returns(
-                        ResultJson.warned(GroupJson.SETTINGS),
-                        in -> GroupOps.alter(in.admin(), in.group(), in.values().groupSettings()));
+                        ResultJson.warned(GroupJson.SETTINGS), in -> in.values().alterGroup(in.admin(), in.group()));
         api.change("pauseGroup", "POST", GROUP + "/pause", "Stops deliveries to a group; its consumers wait")
                 .returns(ResultJson.warned(GroupJson.SETTINGS), in -> GroupOps.setPaused(in.admin(), in.group(), true));
         api.change("resumeGroup", "POST", GROUP + "/resume", "Ends a group's pause")

@@ -9,6 +9,7 @@ import static io.raftmq.client.ops.json.JsonType.TEXT;
 
 import io.raftmq.client.ClaimResult;
 import io.raftmq.client.CurrentMessage;
+import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
@@ -45,6 +46,11 @@ public final class GroupJson {
             .with("firstAgoMs", MILLIS, HiddenRefusal::firstAgo)
             .with("lastAgoMs", MILLIS, HiddenRefusal::lastAgo);
 
+    private static final Shape<GroupCanaries.Canary> CANARY = new Shape<GroupCanaries.Canary>("Canary")
+            .with("topic", TEXT, GroupCanaries.Canary::topic)
+            .with("filter", TEXT, GroupCanaries.Canary::filter)
+            .with("members", TEXT.list(), GroupCanaries.Canary::members);
+
     private static final Shape<Owned> PROGRESS = new Shape<Owned>("Progress")
             .including(TopicJson.PARTITION, each -> each.progress().partition())
             .with("offset", ID, each -> each.progress().offset())
@@ -63,6 +69,14 @@ public final class GroupJson {
             .with("mode", TEXT, report -> report.group().mode())
             .with("classic", BOOL, report -> report.group().classic())
             .with("conflicts", TEXT.list(), report -> report.group().conflicts())
+            .optional(
+                    "canaryProperty",
+                    TEXT,
+                    report -> hasCanaryProperty(report) ? report.canaries().property() : null)
+            .optional(
+                    "canaries",
+                    CANARY.list(),
+                    report -> hasCanaryProperty(report) ? report.canaries().canaries() : null)
             .with("refusals", REFUSAL.list(), GroupReport::refusals)
             .with("subscriptionVersion", ID, report -> report.group().subscriptionVersion())
             .with("subscriptions", MAP, report -> report.group().subscriptions())
@@ -112,5 +126,9 @@ public final class GroupJson {
         return report.progress().stream()
                 .map(each -> new Owned(each, report.owner(each)))
                 .toList();
+    }
+
+    private static boolean hasCanaryProperty(GroupReport report) {
+        return !report.canaries().property().isEmpty();
     }
 }

@@ -41,6 +41,7 @@ public final class GroupActions {
             Field.subject("target", "field.newGroup").as(Field.Input.LINE);
     private static final Field RETENTION = Field.line("dead-letter-retention", "group.deadLetterRetention", "3d");
     private static final Field DEFAULTS = Field.line("defaults", "group.defaults", "cluster");
+    private static final Field CANARY = Field.line("canary-property", "group.canaryProperty", "none");
 
     private static final Action ALTER = new Action(
                     "group-alter", "action.settings", "action.alterGroupHelp", "group alter", GroupActions::alter)
@@ -52,7 +53,8 @@ public final class GroupActions {
                     Field.line("consume-timeout", "group.consumeTimeout", "15m"),
                     RETENTION,
                     Field.select("expired-to", "group.expiredTo", "NOWHERE", "DEAD_LETTER"),
-                    DEFAULTS)
+                    DEFAULTS,
+                    CANARY)
             .deleting("group", GroupActions::expiringLetters);
 
     /** For groups that commit offsets, whose clients retry by themselves. */
@@ -62,7 +64,7 @@ public final class GroupActions {
                     "action.groupRetentionHelp",
                     "group alter",
                     GroupActions::alter)
-            .with(GROUP, RETENTION, DEFAULTS)
+            .with(GROUP, RETENTION, DEFAULTS, CANARY)
             .deleting("group", GroupActions::expiringLetters);
 
     static final Action PAUSE = new Action(
@@ -124,7 +126,7 @@ public final class GroupActions {
         site.actions(ALTER, ALTER_RETENTION, PAUSE, RESUME, SkipAction.SKIP, RESET, CLONE, FORK, DELETE);
     }
 
-    static Button alterButton(GroupDescription described) {
+    static Button alterButton(GroupDescription described, String canaryProperty) {
         String group = described.group();
         GroupSettings now = described.settings();
         Function<@Nullable Duration, String> duration = value -> value == null ? "" : Durations.format(value);
@@ -136,7 +138,9 @@ public final class GroupActions {
                     RETENTION.name(),
                     duration.apply(now.deadLetterRetention()),
                     DEFAULTS.name(),
-                    defaults);
+                    defaults,
+                    CANARY.name(),
+                    canaryProperty);
         }
         return ALTER.button(
                 "group",
@@ -154,11 +158,13 @@ public final class GroupActions {
                 "expired-to",
                 Objects.toString(now.expiredTo(), ""),
                 DEFAULTS.name(),
-                defaults);
+                defaults,
+                CANARY.name(),
+                canaryProperty);
     }
 
     private static Outcome alter(WebRequest request, Params form) {
-        request.admin().alterGroup(form.text("group"), AdminParams.ofForm(form).groupSettings());
+        AdminParams.ofForm(form).alterGroup(request.admin(), form.text("group"));
         return new Outcome(label("done.saved"), Links.group(form.text("group")));
     }
 

@@ -30,6 +30,7 @@ import io.raftmq.broker.web.console.view.Tone;
 import io.raftmq.broker.web.http.HttpError;
 import io.raftmq.broker.web.http.Need;
 import io.raftmq.broker.web.http.WebRequest;
+import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.RaftMqException;
@@ -118,9 +119,11 @@ public final class GroupPages {
                     label(broadcast ? "group.classicBroadcastAbout" : "group.classicAbout")));
         }
         Optional<GroupDescription> description = Optional.empty();
+        GroupCanaries canaries = GroupCanaries.NONE;
         boolean described = false;
         try {
             description = request.admin().describeGroup(name);
+            canaries = request.admin().groupCanaries(name);
             described = true;
         } catch (RaftMqException e) {
             page.add(new Block.Notice(
@@ -130,9 +133,10 @@ public final class GroupPages {
                 .map(found -> Boolean.TRUE.equals(found.settings().paused()))
                 .orElse(group.paused());
         page.offer((paused ? GroupActions.RESUME : GroupActions.PAUSE).button("group", name));
+        String canaryProperty = canaries.property();
         description.ifPresent(found -> {
             if (!broadcast) {
-                page.offer(GroupActions.alterButton(found));
+                page.offer(GroupActions.alterButton(found, canaryProperty));
             }
             if (hasOffsets) {
                 page.offer(GroupActions.CLONE.button("group", name), GroupActions.FORK.button("group", name));
@@ -164,6 +168,9 @@ public final class GroupPages {
                             .toList()));
         }
         page.add(Block.Charts.over(history.group(name), false)).add(topics);
+        if (!canaryProperty.isEmpty()) {
+            page.add(canaries(canaries));
+        }
         if (described) {
             LedgerSection.addTo(page, request, cluster, group);
         }
@@ -179,7 +186,7 @@ public final class GroupPages {
                         topic,
                         known.map(found -> found.classic() && hasOffsets ? details.readers(topic) : found.owners())
                                 .orElse(Map.of()))));
-        known.ifPresent(found -> page.add(members(found)).add(settings(group, found)));
+        known.ifPresent(found -> page.add(members(found)).add(settings(group, found, canaryProperty)));
         return page;
     }
 
@@ -277,15 +284,31 @@ public final class GroupPages {
         return table;
     }
 
+    private static Table canaries(GroupCanaries of) {
+        Table table = new Table(
+                "canaries", "group.canaries", "group.noCanaries", "col.topic", "group.filter", "group.members");
+        of.canaries()
+                .forEach(canary -> table.row(
+                        text(canary.topic()),
+                        code(canary.filter()),
+                        canary.members().isEmpty()
+                                ? label("group.canaryLeft")
+                                : text(String.join(", ", canary.members()))));
+        return table;
+    }
+
     private static Table members(GroupDescription group) {
         Table table = new Table("members", "group.members", "group.noMembers", "col.id");
         group.members().forEach(member -> table.row(text(member)));
         return table;
     }
 
-    private static Block settings(GroupStats group, GroupDescription described) {
+    private static Block settings(GroupStats group, GroupDescription described, String canaryProperty) {
         GroupSettings settings = described.settings();
         Block.Facts facts = Block.Facts.titled("settings", "col.settings").and("col.mode", mode(group));
+        if (!canaryProperty.isEmpty()) {
+            facts.and("group.canaryProperty", code(canaryProperty));
+        }
         if (settings.defaults() != null) {
             facts.and("group.defaults", text(settings.defaults()));
         }
