@@ -488,6 +488,19 @@ public interface Admin {
     boolean cancelTimer(MessageId id);
 
     /**
+     * Cancels the topic's pending delayed messages that have this {@linkplain Message#timerKey timer key} or
+     * {@linkplain Message#keys message key}. It asks every partition. If it fails, some may have been cancelled.
+     *
+     * @return how many were cancelled; these are never delivered
+     * @throws IllegalArgumentException if the key is empty or has more than 32,767 characters
+     * @throws RaftMqException UNKNOWN_TOPIC; FORBIDDEN if another user sent some, after the caller's own are cancelled;
+     *     FEATURE_LEVEL below feature level 5
+     */
+    default long cancelTimers(String topic, String key) {
+        throw new UnsupportedOperationException("cancelTimers");
+    }
+
+    /**
      * Returns a page of a partition's pending delayed messages, ordered by due time.
      *
      * @param after the last entry of the previous page, or null for the first page

@@ -1,6 +1,7 @@
 package io.raftmq.client;
 
 import io.raftmq.client.wire.LiteTopics;
+import io.raftmq.client.wire.TimerKeys;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,9 @@ public final class Message {
     public static final int MAX_KEYS = 16;
     /** The property that holds the {@link #dedupeKey}. Consumers can read it. */
     public static final String DEDUPE_KEY = "raftmq.dedupe-key";
+
+    /** The property that holds the {@link #timerKey}. Consumers can read it. */
+    public static final String TIMER_KEY = "raftmq.timer-key";
 
     private static final Duration LONGEST_LIFE = Duration.ofDays(3_650);
 
@@ -72,6 +76,23 @@ public final class Message {
         if (timeToLive != null) {
             Checks.between(timeToLive, Duration.ofMillis(1), LONGEST_LIFE, "timeToLive");
         }
+        if (!properties.isEmpty()) {
+            checkTimerKey();
+        }
+    }
+
+    private void checkTimerKey() {
+        String problem = TimerKeys.problem(properties, deliverAt != null, messageGroup);
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
+        Checks.require(
+                timerKey() == null || (partition < 0 && partitionKey == null),
+                "a timer key chooses the partition, so its message cannot have a partition or a partition key");
+        Checks.require(
+                !properties.containsKey(TimerKeys.CANCEL),
+                "the property " + TimerKeys.CANCEL
+                        + " is only for RocketMQ's clients; cancel by key with Admin.cancelTimers, raftmq timer cancel or the HTTP API");
     }
 
     /** Creates a message that has only a body. */
@@ -136,6 +157,11 @@ public final class Message {
     /** Returns the key under which the message is stored only once within its topic's dedupe window, or null. */
     public @Nullable String dedupeKey() {
         return properties.get(DEDUPE_KEY);
+    }
+
+    /** Returns the key under which this delayed message replaces a pending one, or null. */
+    public @Nullable String timerKey() {
+        return deliverAt == null ? null : properties.get(TIMER_KEY);
     }
 
     /** Returns the requested partition, or -1 for any. */
@@ -315,6 +341,20 @@ public final class Message {
             Checks.require(!Checks.notNull(value, "dedupeKey").isEmpty(), "dedupeKey must not be empty");
             Checks.utf8AtMost(value, 1_024, "dedupeKey");
             return property(DEDUPE_KEY, value);
+        }
+
+        /**
+         * Sets a timer key of 1 to 1,024 bytes. The message atomically replaces the topic's pending message with the same
+         * timer key, and {@link Admin#cancelTimers} cancels it.
+         *
+         * <p>The message needs a delay or a delivery time, which may have passed. The key chooses the partition, even if
+         * the producer has a selector, so {@link #build} refuses it beside a message group, a dedupe key, a partition or a
+         * partition key.
+         */
+        public Builder timerKey(String value) {
+            property(TIMER_KEY, Checks.notNull(value, "timerKey"));
+            properties.remove(TimerKeys.STORED);
+            return this;
         }
 
         /** Sets the partition, overriding keys and selectors. The default, -1, requests none. */

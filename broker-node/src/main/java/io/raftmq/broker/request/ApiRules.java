@@ -125,6 +125,7 @@ final class ApiRules {
         });
         rule(ApiKey.CHECK_TRANSACTIONS, (q, asked) -> asked.toSendTo(q.getTopicUid()));
         rule(ApiKey.LIST_TRANSACTIONS, (q, asked) -> asked.toSendTo(q.getTopicUid()));
+        rule(ApiKey.FIND_TIMERS, (q, asked) -> asked.toSendTo(q.getTopicUid()));
         rule(ApiKey.CANCEL_TIMER, (q, asked) -> asked.toSendTo(q.getTopicUid()));
         rule(ApiKey.LIST_TIMERS, (q, asked) -> asked.toSendTo(q.getTopicUid()));
     }

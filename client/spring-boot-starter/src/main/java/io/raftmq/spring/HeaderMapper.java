@@ -31,6 +31,10 @@ final class HeaderMapper {
             sent(RaftMqHeaders.PARTITION_KEY, String.class, Message.Builder::partitionKey),
             sent(RaftMqHeaders.UNIQUE_ID, String.class, Message.Builder::uniqueId),
             sent(RaftMqHeaders.DEDUPE_KEY, String.class, Message.Builder::dedupeKey),
+            sent(
+                    RaftMqHeaders.TIMER_KEY,
+                    String.class,
+                    (message, key) -> message.property(RaftMqHeaders.TIMER_KEY, key)),
             sent(RaftMqHeaders.DELAY, Duration.class, Message.Builder::delay),
             sent(RaftMqHeaders.DELAY_LEVEL, Integer.class, Message.Builder::delayLevel),
             sent(RaftMqHeaders.DELIVER_AT, Instant.class, Message.Builder::deliverAt),

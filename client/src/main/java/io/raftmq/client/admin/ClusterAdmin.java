@@ -526,6 +526,11 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public long cancelTimers(String topic, String key) {
+        return messages.cancelTimers(topic, key);
+    }
+
+    @Override
     public List<PendingTimer> timers(TopicPartition partition, @Nullable PendingTimer after, int max) {
         return messages.timers(partition, after, max);
     }

@@ -8,6 +8,7 @@ import io.raftmq.client.PendingTimer;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.routing.LeaderCalls;
+import io.raftmq.client.wire.MessageKeys;
 import io.raftmq.client.wire.proto.TopicInfo;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -47,6 +48,13 @@ final class MessageCalls {
             throw new IllegalArgumentException(id + " is not the id of a delayed or half message");
         }
         return timers.cancel(topics.topicOrGone(id), id);
+    }
+
+    long cancelTimers(String topic, String key) {
+        if (key.isEmpty() || key.length() > MessageKeys.MAX_CHARS) {
+            throw new IllegalArgumentException("the key must have 1 to " + MessageKeys.MAX_CHARS + " characters");
+        }
+        return timers.cancel(topics.info(topic), key);
     }
 
     List<PendingTimer> timers(TopicPartition partition, @Nullable PendingTimer after, int max) {

@@ -1,19 +1,29 @@
 package io.raftmq.client.admin;
 
 import com.google.protobuf.Message;
+import io.raftmq.client.FailureCode;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.PendingTimer;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.net.Blocking;
+import io.raftmq.client.net.RequestException;
 import io.raftmq.client.routing.LeaderCalls;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.TimerCancellation;
+import io.raftmq.client.wire.TimerKeys;
 import io.raftmq.client.wire.proto.CancelTimerRequest;
+import io.raftmq.client.wire.proto.CancelTimerResponse;
+import io.raftmq.client.wire.proto.FindTimersRequest;
+import io.raftmq.client.wire.proto.FindTimersResponse;
 import io.raftmq.client.wire.proto.ListTimersRequest;
 import io.raftmq.client.wire.proto.ListTimersResponse;
+import io.raftmq.client.wire.proto.TopicInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +45,20 @@ final class TimerCalls {
                 .setHeldId(id.offset())
                 .build();
         return call(topic, id.partition(), ApiKey.CANCEL_TIMER, uid -> request).getCancelled();
+    }
+
+    long cancel(TopicInfo topic, String key) {
+        FindTimersRequest query = FindTimersRequest.newBuilder()
+                .setTopicUid(topic.getUid())
+                .setKey(key)
+                .build();
+        try {
+            return Blocking.await(TimerCancellation.run(query, topic.getPartitionsCount(), new TopicLeaders(topic)));
+        } catch (RaftMqException e) {
+            throw e.code() == FailureCode.UNKNOWN_API
+                    ? new RaftMqException(FailureCode.FEATURE_LEVEL, false, false, TimerKeys.NEEDS_LEVEL, e)
+                    : e;
+        }
     }
 
     List<PendingTimer> list(TopicPartition in, @Nullable PendingTimer after, int max) {
@@ -70,5 +94,36 @@ final class TimerCalls {
         return Blocking.await(leaders.call(
                         new LeaderCalls.Ask<>(topic, partition, api, request, Duration.ZERO, patience, () -> true)))
                 .header();
+    }
+
+    private final class TopicLeaders implements TimerCancellation.Leaders {
+        private final TopicInfo topic;
+
+        TopicLeaders(TopicInfo topic) {
+            this.topic = topic;
+        }
+
+        @Override
+        public CompletableFuture<FindTimersResponse> find(FindTimersRequest request) {
+            return ask(request.getPartition(), ApiKey.FIND_TIMERS, request);
+        }
+
+        @Override
+        public CompletableFuture<CancelTimerResponse> cancel(CancelTimerRequest request) {
+            return ask(request.getPartition(), ApiKey.CANCEL_TIMER, request);
+        }
+
+        @Override
+        public RuntimeException forbidden(String message) {
+            return RequestException.local(FailureCode.FORBIDDEN, message);
+        }
+
+        private <Q extends Message, T extends Message> CompletableFuture<T> ask(
+                int partition, ApiKey<Q, T> api, Q request) {
+            LeaderCalls.Tie tie = new LeaderCalls.Tie(topic.getUid(), FailureCode.UNKNOWN_TOPIC);
+            return leaders.call(new LeaderCalls.Ask<>(
+                            topic.getName(), tie, partition, api, uid -> request, Duration.ZERO, patience, () -> true))
+                    .thenApply(reply -> reply.header());
+        }
     }
 }

@@ -19,6 +19,7 @@ import io.raftmq.client.wire.FilterSlips;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.TimerKeys;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import java.time.Duration;
 import java.time.Instant;
@@ -215,7 +216,7 @@ public final class BatchingProducer implements Producer {
         }
         refuseTooFar(message);
         warnOfTag(message);
-        MessageRecord encoded = encode(message);
+        MessageRecord encoded = TimerKeys.marked(encode(message));
         int size = RecordBatchBuilder.sizeOf(encoded);
         if (size > options.maxMessageBytes()) {
             throw tooLarge(size, "this producer's limit is " + options.maxMessageBytes());
@@ -224,6 +225,9 @@ public final class BatchingProducer implements Producer {
         if (topic.lacks(message.partition())) { // it may have grown since its route was fetched
             var unused =
                     Blocking.await(routeSearch.fetch(message.topic(), options.autoCreateTopics(), options.maxBlock()));
+        }
+        if (message.timerKey() != null && routes.featureLevel() < TimerKeys.FEATURE_LEVEL) {
+            requireTimerKeys(message.topic());
         }
         if (!topic.takes(size)) {
             throw tooLarge(size, "topic " + message.topic() + " allows " + topic.maxMessageBytes());
@@ -244,6 +248,14 @@ public final class BatchingProducer implements Producer {
             if (!taken) {
                 buffer.release(size, 1);
             }
+        }
+    }
+
+    /** An older leader would store the message and keep the timer that it is meant to replace. */
+    private void requireTimerKeys(String topic) {
+        var unused = Blocking.await(routeSearch.fetch(topic, options.autoCreateTopics(), options.maxBlock()));
+        if (routes.featureLevel() < TimerKeys.FEATURE_LEVEL) {
+            throw new RaftMqException(FailureCode.FEATURE_LEVEL, false, false, TimerKeys.NEEDS_LEVEL);
         }
     }
 

@@ -5,6 +5,7 @@ import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.TimerKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ final class OpenBatch {
     private boolean movable = true;
     private long firstDueMs = MessageRecord.UNSET;
     private long firstBornMs;
-    /** Messages with dedupe keys and those without have batches of their own; timed and half ones with keys, each. */
+    /** Messages with dedupe or timer keys and those without have batches of their own; timed and half ones with keys, each. */
     private boolean keyed;
 
     /**
@@ -56,7 +57,7 @@ final class OpenBatch {
     }
 
     private static boolean isKeyed(MessageRecord message) {
-        return message.properties().containsKey(MessageRecord.DEDUPE_KEY);
+        return message.properties().containsKey(MessageRecord.DEDUPE_KEY) || TimerKeys.of(message) != null;
     }
 
     private int bound(MessageRecord message, int maxBytes) {
@@ -77,6 +78,7 @@ final class OpenBatch {
         builder.append(message);
         send.messageGroup(message.messageGroup());
         send.delayMs(message.delayMs());
+        send.timerKey(TimerKeys.of(message));
         sends.add(send);
         reservedBytes += size;
         movable &= !bound;

@@ -39,13 +39,14 @@ final class PartitionChoice {
                 || selector != null
                 || message.messageGroup() != null
                 || message.partitionKey() != null
-                || message.dedupeKey() != null;
+                || message.dedupeKey() != null
+                || message.timerKey() != null;
     }
 
     /**
      * The message's partition.
      *
-     * @param orderedPartitions message groups and dedupe keys are spread over so many; unlike {@code partitions} it stays
+     * @param orderedPartitions message groups, dedupe keys and timer keys are spread over so many; unlike {@code partitions} it stays
      *     the same when the topic grows
      * @throws RaftMqException UNKNOWN_PARTITION or INVALID_ARGUMENT if the partition asked for is not there
      */
@@ -53,6 +54,10 @@ final class PartitionChoice {
         if (message.partition() >= 0) {
             return inRange(
                     message.topic(), message.partition(), partitions, FailureCode.UNKNOWN_PARTITION, "was requested");
+        }
+        String timerKey = message.timerKey();
+        if (timerKey != null) {
+            return KeyedPartition.of(timerKey, orderedPartitions);
         }
         if (selector != null) {
             int chosen = selector.select(message, partitions);

@@ -109,6 +109,10 @@ final class PartitionLink {
         if (terms != null) {
             request.setTransaction(terms);
         }
+        String timerKey = batch.sends().get(0).timerKey();
+        if (timerKey != null) {
+            request.setTimerKey(timerKey);
+        }
         return connections.send(
                 target.nodeId(), target.leader(), ApiKey.PRODUCE, request.build(), batch.share(), timeout);
     }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingSend extends CompletableFuture<SendReceipt> {
     private final boolean awaited;
     private @Nullable String messageGroup;
+    private @Nullable String timerKey;
     private long delayMs;
 
     /**
@@ -39,5 +40,15 @@ final class PendingSend extends CompletableFuture<SendReceipt> {
 
     void delayMs(long value) {
         delayMs = value;
+    }
+
+    /** Guarded by the partition's sender. */
+    @Nullable
+    String timerKey() {
+        return timerKey;
+    }
+
+    void timerKey(@Nullable String key) {
+        timerKey = key;
     }
 }

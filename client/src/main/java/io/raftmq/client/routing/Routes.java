@@ -65,6 +65,7 @@ public final class Routes {
     private volatile boolean clusterReplaced;
 
     private volatile boolean autoCreatesTopics;
+    private volatile int featureLevel;
 
     /** Since when answers have told of partitions without a leader; 0: the last one did not. */
     private volatile long missingSinceNanos;
@@ -91,6 +92,11 @@ public final class Routes {
     /** Whether the cluster creates a topic at its first message, as last heard. Older brokers do not tell. */
     public boolean autoCreatesTopics() {
         return autoCreatesTopics;
+    }
+
+    /** The cluster's feature level, as last heard. */
+    public int featureLevel() {
+        return featureLevel;
     }
 
     /** Refreshes these topics in the background, existing or not, unless that was done a moment ago. */
@@ -305,6 +311,7 @@ public final class Routes {
     /** Answers false if a topic was made anew, and who told this has not heard of it. */
     private boolean learn(MetadataResponse answer, List<String> asked) {
         autoCreatesTopics = answer.getAutoCreateTopics();
+        featureLevel = answer.getFeatureLevel();
         boolean upToDate = true;
         nodes.learn(answer);
         for (TopicInfo info : answer.getTopicsList()) {

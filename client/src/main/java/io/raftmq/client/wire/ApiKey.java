@@ -90,6 +90,8 @@ import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.FindMessagesRequest;
 import io.raftmq.client.wire.proto.FindMessagesResponse;
+import io.raftmq.client.wire.proto.FindTimersRequest;
+import io.raftmq.client.wire.proto.FindTimersResponse;
 import io.raftmq.client.wire.proto.ForwardRequest;
 import io.raftmq.client.wire.proto.GatewayRequest;
 import io.raftmq.client.wire.proto.GatewayResponse;
@@ -341,6 +343,8 @@ public final class ApiKey<Q extends Message, A extends Message> {
             api(70, PARTITION_LEADER, AUDITED, REPEATABLE);
     public static final ApiKey<ListTimersRequest, ListTimersResponse> LIST_TIMERS =
             api(71, PARTITION_LEADER, OBSERVE, REPEATABLE);
+    public static final ApiKey<FindTimersRequest, FindTimersResponse> FIND_TIMERS =
+            api(140, PARTITION_LEADER, DATA, REPEATABLE);
     public static final ApiKey<AddDeadLetterRequest, AddDeadLetterResponse> ADD_DEAD_LETTER =
             api(72, PARTITION_LEADER, DATA, ONCE);
     public static final ApiKey<EndTransactionRequest, EndTransactionResponse> END_TRANSACTION =

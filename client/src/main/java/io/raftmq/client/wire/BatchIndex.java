@@ -29,7 +29,7 @@ public record BatchIndex(long tags, List<Entry> hashes) {
      * One hash.
      *
      * @param slot of its message
-     * @param hash {@link #ofKey} or {@link #ofUniqueId}
+     * @param hash {@link #ofKey}, {@link #ofUniqueId} or {@link #ofTimerKey}
      */
     public record Entry(int slot, long hash) {}
 
@@ -47,6 +47,11 @@ public record BatchIndex(long tags, List<Entry> hashes) {
         return ~KeyHash.of(uniqueId);
     }
 
+    /** The hash of a timer key. It differs from both others, so that a timer never replaces one that only has this message key. */
+    public static long ofTimerKey(String timerKey) {
+        return Long.reverse(KeyHash.of(timerKey));
+    }
+
     /** The keys of a message that enter an index of so many hashes. Half of it is kept for the records' own keys and ids. */
     static List<String> keys(MessageRecord message, int hashes) {
         List<String> all = MessageKeys.of(message);
@@ -56,6 +61,12 @@ public record BatchIndex(long tags, List<Entry> hashes) {
     /** Appends a message's hashes; the first slot of a batch follows slot 0. */
     static void write(ByteBuf out, MessageRecord message, List<String> keys, int distance) {
         int next = distance;
+        String timerKey = TimerKeys.of(message);
+        if (timerKey != null) {
+            Varint.write(out, next);
+            out.writeLong(ofTimerKey(timerKey));
+            next = 0;
+        }
         for (String key : keys) {
             Varint.write(out, next);
             out.writeLong(ofKey(key));

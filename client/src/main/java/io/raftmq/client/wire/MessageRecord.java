@@ -88,4 +88,25 @@ public record MessageRecord(
         return new MessageRecord(
                 0, bornMs, body, null, List.of(), null, null, Map.of(), 0, null, UNSET, 0, 0, null, 0, UNSET);
     }
+
+    public MessageRecord withProperties(Map<String, String> other) {
+        return new MessageRecord(
+                attributes,
+                bornMs,
+                body,
+                tag,
+                keys,
+                messageGroup,
+                uniqueId,
+                other,
+                flag,
+                bornHost,
+                deliverAtMs,
+                delayLevel,
+                priority,
+                transactionId,
+                reconsumeTimes,
+                ttlMs,
+                delayMs);
+    }
 }

@@ -124,7 +124,7 @@ public final class RecordBatchBuilder {
             tags |= TagSummary.of(message.tag());
         }
         List<String> keys = BatchIndex.keys(message, hashCount);
-        int more = keys.size() + (message.uniqueId() == null ? 0 : 1);
+        int more = keys.size() + (message.uniqueId() == null ? 0 : 1) + (TimerKeys.of(message) == null ? 0 : 1);
         if (more > 0) {
             ByteBuf section = hashes;
             if (section == null) {

@@ -28,6 +28,9 @@ public final class FeatureLevel {
     /** From here on messages that were acknowledged behind a failed one of their FIFO message group are delivered again after it. */
     public static final int DEFERRED_ACKS = 5;
 
+    /** From here on timers can be replaced and cancelled by key. */
+    public static final int TIMER_KEYS = 5;
+
     /** From here on the key index stores many hashes in a row. */
     public static final int PACKED_KEYS = 3;
 

@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.common;
 
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
@@ -9,8 +10,11 @@ import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.client.wire.MessageKeys;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.TimerCancellation;
+import io.raftmq.client.wire.proto.FindTimersRequest;
 import io.raftmq.client.wire.proto.TransactionEnded;
 import io.raftmq.meta.model.Topic;
+import io.raftmq.store.GroupId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +31,7 @@ public final class MessageSender {
 
     private final GatewayServices node;
     private final List<SendQueues> shards = new ArrayList<>();
+    private final TimerOrder timerOrder = new TimerOrder();
 
     public MessageSender(GatewayServices node) {
         this.node = node;
@@ -54,6 +59,39 @@ public final class MessageSender {
         } catch (CallFailedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
+        String timerKey = send.timerKey();
+        if (timerKey == null) {
+            return enqueue(send, bytes, givenUp, wait);
+        }
+        // Its turn ends once it is queued, since the queue keeps the order.
+        return timerOrder
+                .inTurn(
+                        send.topic().uid(),
+                        timerKey,
+                        shard(send.topic().uid(), send.partition()).loop(),
+                        () -> CompletableFuture.completedFuture(enqueue(send, bytes, givenUp, wait)))
+                .thenCompose(stored -> stored);
+    }
+
+    /** Cancels the timers of a {@link TimerSends#cancellation}, and completes with their number. Call it on {@code loop}. */
+    public CompletableFuture<Long> cancelTimers(
+            Send send, FindTimersRequest query, EventExecutor loop, BooleanSupplier givenUp, LeaderWait wait) {
+        Topic topic = send.topic();
+        TimerLeaders leaders = new TimerLeaders(
+                node,
+                loop,
+                send,
+                givenUp,
+                wait,
+                partition -> shard(topic.uid(), partition).afterTimers(new GroupId(topic.uid(), partition)));
+        return timerOrder.inTurn(
+                topic.uid(),
+                TimerCancellation.keyOf(query),
+                loop,
+                () -> TimerCancellation.run(query, topic.partitions(), leaders));
+    }
+
+    private CompletableFuture<Send.Stored> enqueue(Send send, int bytes, BooleanSupplier givenUp, LeaderWait wait) {
         return shard(send.topic().uid(), send.partition())
                 .add(
                         send,

@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.common;
 
 import io.raftmq.broker.access.Principal;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.TimerKeys;
 import io.raftmq.client.wire.proto.GatewayRetryKey;
 import io.raftmq.client.wire.proto.GatewayRetryResult;
 import io.raftmq.client.wire.proto.TransactionTerms;
@@ -40,6 +41,12 @@ public record Send(
 
     public Send with(int otherPartition, GatewayRetryKey key) {
         return new Send(topic, otherPartition, messages, transaction, user, clientId, key);
+    }
+
+    /** Null unless it replaces a pending timer. A group's topics store every copy of a failed timer. */
+    public @Nullable String timerKey() {
+        String key = TimerKeys.of(messages.get(0));
+        return key == null || topic.holdsFailedMessages() ? null : key;
     }
 
     boolean hasDedupeKey() {

@@ -79,9 +79,11 @@ final class SendBatch {
                 && Objects.equals(first.transaction(), send.transaction())
                 && Objects.equals(first.user(), send.user())
                 && (!byClient || first.clientId().equals(send.clientId()))
-                // A send can be refused because of its dedupe key, so it travels alone.
+                // A send can be refused because of its dedupe or timer key, so it travels alone.
                 && !first.hasDedupeKey()
                 && !send.hasDedupeKey()
+                && first.timerKey() == null
+                && send.timerKey() == null
                 && (key == null ? retryKeys.isEmpty() : !retryKeys.isEmpty() && !retryKeys.containsKey(key.getLow()));
     }
 

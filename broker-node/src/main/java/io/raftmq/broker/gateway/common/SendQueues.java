@@ -7,6 +7,7 @@ import io.raftmq.broker.api.InflatedBodies;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.GatewayRetryRequest;
 import io.raftmq.client.wire.proto.InitProducerRequest;
@@ -46,6 +47,8 @@ final class SendQueues {
 
     /** Of the partitions whose last batch was stored, least recently used first. */
     private final Map<GroupId, Position> positions = new LinkedHashMap<>();
+    /** The result of the last timed send, for partitions that are {@link #waiting}. */
+    private final Map<GroupId, CompletableFuture<?>> lastTimers = new HashMap<>();
 
     private @Nullable CompletableFuture<Long> producerId;
     private int epoch;
@@ -72,8 +75,22 @@ final class SendQueues {
                 loop.execute(() -> sendNext(partition));
             }
             queue.add(pending);
+            if (BatchKind.of(send.messages().get(0)) == BatchKind.TIMED) {
+                lastTimers.put(partition, pending.result());
+            }
         });
         return pending.result();
+    }
+
+    /** Completes once the timed sends added so far are stored or have failed, which their own callers learn. From any thread. */
+    CompletableFuture<?> afterTimers(GroupId partition) {
+        return CompletableFuture.supplyAsync(
+                        () -> lastTimers.getOrDefault(partition, CompletableFuture.completedFuture(true)), loop)
+                .thenCompose(last -> last.handle((stored, thrown) -> true));
+    }
+
+    EventLoop loop() {
+        return loop;
     }
 
     ResolutionQueues resolutions() {
@@ -90,6 +107,7 @@ final class SendQueues {
         ArrayDeque<PendingSend> queue = Objects.requireNonNull(waiting.get(partition));
         if (queue.isEmpty()) {
             waiting.remove(partition);
+            lastTimers.remove(partition);
         } else {
             sendBatch(partition, queue);
         }
@@ -146,6 +164,10 @@ final class SendQueues {
                 .setInflated(InflatedBodies.isWidened(first.topic()));
         if (first.transaction() != null) {
             header.setTransaction(first.transaction());
+        }
+        String timerKey = first.timerKey();
+        if (timerKey != null) {
+            header.setTimerKey(timerKey);
         }
         if (!batch.retryKeys().isEmpty()) {
             header.setRetryRequest(GatewayRetryRequest.newBuilder()

@@ -50,6 +50,11 @@ final class FreedKeys {
 
     /** Adds the record that lets go of the messages, and what it frees. */
     ProposedEntry append(PartitionRecord letGo, long timeMs) {
+        return pipeline.appendTogether(records(letGo), timeMs);
+    }
+
+    /** The same records, for a caller that adds them to one entry. */
+    List<PartitionRecord> records(PartitionRecord letGo) {
         List<PartitionRecord> records = new ArrayList<>(List.of(letGo));
         if (!freed.isEmpty()) {
             records.add(new DropKeys(List.copyOf(freed)));
@@ -59,6 +64,6 @@ final class FreedKeys {
         }
         freed.clear();
         freedInGenerations.clear();
-        return pipeline.appendTogether(records, timeMs);
+        return records;
     }
 }

@@ -574,7 +574,12 @@ public final class PartitionLeader {
 
     /** Cancels a timed message; one cancelled before is told so, and one delivered, or that never was, is not cancelled. */
     public Decision<Cancelled> decideCancelTimer(long heldId, HeldAccess access, long nowMs) {
-        return timers.decideCancel(heldId, access, nowMs);
+        return timers.decideCancel(List.of(heldId), access, nowMs, results -> results.get(0));
+    }
+
+    /** The same for ascending ids. It may decide only the first ones. */
+    public Decision<List<Cancelled>> decideCancelTimers(List<Long> heldIds, HeldAccess access, long nowMs) {
+        return timers.decideCancel(heldIds, access, nowMs, results -> results);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.format.HeldRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.ForgetProducers;
 import io.raftmq.broker.partition.format.TimeRecord;
@@ -7,6 +8,7 @@ import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.model.ProducerState;
 import io.raftmq.broker.partition.model.ProducerState.Stored;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.timer.DeliveryTime;
 import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.broker.partition.state.PackedKeys;
@@ -169,12 +171,39 @@ final class ProduceDecider {
         if (batch.traits().hasDedupe()) {
             return keyed.store(batch, terms, full, time);
         }
-        if (full != null) {
-            return full;
+        CheckedBatch.Replacement replacement = batch.replacement();
+        if (replacement != null) {
+            return replace(batch, replacement, terms, full, time);
         }
+        return full != null ? full : append(new ArrayList<>(), batch, terms, time);
+    }
+
+    /** Removes the key's pending timer in the entry that stores the new one. That takes no more room in the state. */
+    private Decision<Produced> replace(
+            CheckedBatch batch,
+            CheckedBatch.Replacement replacement,
+            SendTerms terms,
+            Decision.@Nullable Refused<Produced> full,
+            long time) {
+        TimerRemoval earlier = TimerRemoval.ofKey(pipeline, replacement.access(), replacement.timerKey());
+        Decision.Refused<Produced> refused = earlier.count() == 0 ? full : earlier.refusal("replace");
+        if (refused != null) {
+            return refused;
+        }
+        List<PartitionRecord> before = new ArrayList<>(earlier.records());
+        if (terms.owner().equals(HeldAccess.NO_OWNER)) {
+            // After a lost entry, replay removes only timers whose id a record has named.
+            before.add(new HeldRecord.Own(HeldAccess.NO_OWNER, next(pipeline.view().head, true)));
+        }
+        Decision.Await<Produced> stored = append(before, batch, terms, time);
+        return new Decision.Await<>(stored.entry(), stored.answer().replacing(earlier.count()));
+    }
+
+    /** @param before the records that precede the batch; more are added */
+    private Decision.Await<Produced> append(
+            List<PartitionRecord> before, CheckedBatch batch, SendTerms terms, long time) {
         boolean held = batch.header().kind().isHeld();
         long first = next(pipeline.view().head, held);
-        List<PartitionRecord> before = new ArrayList<>();
         if (terms.retries().getKeysCount() > 0 && pipeline.keepsGenerations()) {
             before.addAll(RetryKeyDecider.records(terms.retries(), batch.header(), first, time));
         }
@@ -211,7 +240,7 @@ final class ProduceDecider {
         int mostBytes = CheckedBatch.MAX_BYTES
                 - Pipeline.RECORD_BYTES
                 - send.delaysMs().size() * TimeRecord.Delays.MAX_SLOT_BYTES;
-        if (!(send.owner().isEmpty() && send.delaysMs().isEmpty())
+        if (!(send.owner().isEmpty() && send.delaysMs().isEmpty() && batch.replacement() == null)
                 && batch.bytes().remaining() > mostBytes) {
             return refuse(ErrorCode.MESSAGE_TOO_LARGE, "a batch of timed messages has at most " + mostBytes + " bytes");
         }

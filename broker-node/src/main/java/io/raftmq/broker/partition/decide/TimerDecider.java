@@ -1,16 +1,13 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.broker.partition.format.HeldRecord.Forget;
 import io.raftmq.broker.partition.format.HeldRecord.Range;
 import io.raftmq.broker.partition.format.HeldRecord.Release;
 import io.raftmq.broker.partition.model.held.HeldAccess;
-import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.timer.DueTimer;
 import io.raftmq.broker.partition.result.Cancelled;
-import io.raftmq.client.wire.BatchKind;
-import io.raftmq.client.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,27 +67,30 @@ final class TimerDecider {
         return new FiredTimers(entry, fired, earliest, left == 0);
     }
 
-    /** Cancels a timer. Its dedupe key, if it has one, is free again. */
-    Decision<Cancelled> decideCancel(long heldId, HeldAccess access, long nowMs) {
-        Decision.Refused<Cancelled> refused = pipeline.refused();
+    /**
+     * Cancels timers, which frees their dedupe keys.
+     *
+     * @param heldIds ascending
+     * @param answer gets the results of the first ids, at least of one; the others are left for another request
+     */
+    <A> Decision<A> decideCancel(
+            List<Long> heldIds, HeldAccess access, long nowMs, Function<List<Cancelled>, A> answer) {
+        Decision.Refused<A> refused = pipeline.refused();
         if (refused != null) {
             return refused;
         }
-        HeldRun run = pipeline.view().held.find(heldId);
-        if (run == null || run.kind() != BatchKind.TIMED) {
-            return pipeline.afterAll(pipeline.view().held.wasForgotten(heldId) ? Cancelled.BEFORE : Cancelled.NOT);
+        TimerRemoval removal = new TimerRemoval(pipeline, access);
+        List<Cancelled> results = new ArrayList<>();
+        while (results.size() < heldIds.size() && !removal.isFull()) {
+            results.add(removal.add(heldIds.get(results.size())));
         }
-        if (!access.coversTimer(run.owner())) {
-            return new Decision.Refused<>(
-                    ErrorCode.FORBIDDEN,
-                    "user " + access.user()
-                            + " may not cancel a timer that another user sent; its sender or an administrator can",
-                    0);
+        Decision.Refused<A> forbidden = removal.refusal("cancel");
+        if (forbidden != null) {
+            return forbidden;
+        } else if (removal.count() == 0) {
+            return pipeline.afterAll(answer.apply(results));
         }
-        long time = pipeline.time(nowMs);
-        FreedKeys freed = new FreedKeys(pipeline);
-        freed.of(heldId);
-        Forget forget = new Forget(List.of(new Range(heldId, 1)));
-        return new Decision.Await<>(freed.append(forget, time), Cancelled.NOW);
+        return new Decision.Await<>(
+                pipeline.appendTogether(removal.records(), pipeline.time(nowMs)), answer.apply(results));
     }
 }

@@ -41,7 +41,7 @@ public final class EntryBuilder {
     /** Whether up to four records with bodies of {@code bytes} together may join without passing {@code targetBytes}. */
     public boolean hasRoom(int bytes, int targetBytes) {
         return records == 0
-                || (records < EntryFormat.MAX_RECORDS - 3 && (long) entry.size() + LARGEST_HEAD + bytes <= targetBytes);
+                || (records < EntryFormat.MAX_RECORDS - 8 && (long) entry.size() + LARGEST_HEAD + bytes <= targetBytes);
     }
 
     public void addBatch(ByteBuffer batch) {

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.model;
 
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.BatchIndex;
 import io.raftmq.client.wire.BatchKind;
@@ -9,6 +10,7 @@ import io.raftmq.client.wire.MalformedException;
 import io.raftmq.client.wire.MessageHeads;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A producer's batch whose head, traits, size and CRC were checked; the only kind a partition takes. Made on the thread that
@@ -19,9 +21,21 @@ import java.util.List;
  * @param index by what its messages are found
  * @param bytes the whole batch, from position 0 to the limit; must not change until it was decided
  * @param delaysMs by slot: the delay that a timed message asks for instead of its delivery time, or 0; empty if all are 0
+ * @param replacement set if its one message has a timer key
  */
 public record CheckedBatch(
-        BatchHeader header, BatchTraits traits, BatchIndex index, ByteBuffer bytes, List<Long> delaysMs) {
+        BatchHeader header,
+        BatchTraits traits,
+        BatchIndex index,
+        ByteBuffer bytes,
+        List<Long> delaysMs,
+        @Nullable Replacement replacement) {
+    /**
+     * @param timerKey the hash of the key whose pending timer is replaced
+     * @param access whose timers the sender may replace
+     */
+    public record Replacement(long timerKey, HeldAccess access) {}
+
     /** A batch is never larger than this, whatever the settings: with its entry's head it must fit a Raft entry. */
     public static final int MAX_BYTES = (8 << 20) - 64;
 
@@ -71,7 +85,8 @@ public record CheckedBatch(
                     BatchTraits.read(bytes, 0, header),
                     inOrder(BatchIndex.read(bytes, 0, header)),
                     bytes,
-                    List.of());
+                    List.of(),
+                    null);
         } catch (MalformedException e) {
             throw new BatchRefusedException(ErrorCode.MALFORMED, String.valueOf(e.getMessage()));
         }
@@ -89,7 +104,22 @@ public record CheckedBatch(
                     ErrorCode.INVALID_ARGUMENT,
                     "delays_ms needs a timed batch, and a value of 0 or more for each of its messages");
         }
-        return new CheckedBatch(header, traits, index, bytes, asked);
+        return new CheckedBatch(header, traits, index, bytes, asked, replacement);
+    }
+
+    /** @throws BatchRefusedException with INVALID_ARGUMENT if the batch cannot have this timer key */
+    public CheckedBatch withTimerKey(String key, HeldAccess access) {
+        long hash = BatchIndex.ofTimerKey(key);
+        if (header.kind() != BatchKind.TIMED
+                || header.count() != 1
+                || traits.hasDedupe()
+                || traits.get(0).hasLane()
+                || !index.hashes().contains(new BatchIndex.Entry(0, hash))) {
+            throw new BatchRefusedException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "timer_key needs a batch of one timed message that is indexed under it, without a message group or a dedupe key");
+        }
+        return new CheckedBatch(header, traits, index, bytes, delaysMs, new Replacement(hash, access));
     }
 
     /** Held runs divide the hashes by slot, and cannot be stored if one lies before its run. Replay still accepts any order. */

@@ -4,6 +4,7 @@ import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.client.wire.proto.FindTimersRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -59,5 +60,10 @@ public final class WaitingMessages {
     /** Ids of messages with that hash of a key or unique id, from one on, at most {@code most}. */
     public List<Long> find(long hash, long from, int most) {
         return state.heldTables.found(hash, from, most);
+    }
+
+    /** The timers that may have the key of the request. */
+    public TimerCandidates candidates(FindTimersRequest request) {
+        return TimerCandidates.find(state, request);
     }
 }

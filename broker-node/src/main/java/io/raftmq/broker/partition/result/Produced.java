@@ -14,6 +14,7 @@ import java.util.List;
  * @param keyed of a batch whose messages have dedupe keys: where each of them is; else empty
  * @param undecided slots of messages whose key an undecided transaction holds. If there are any, nothing was stored, the
  *     sequence is unused, and {@code storeTimeMs} is when the newest of those transactions began
+ * @param replaced how many pending timers with its timer key were removed
  */
 public record Produced(
         long baseOffset,
@@ -21,7 +22,8 @@ public record Produced(
         boolean duplicate,
         long heldId,
         List<Stored> keyed,
-        List<Integer> undecided) {
+        List<Integer> undecided,
+        int replaced) {
     /**
      * Where the message of a dedupe key is.
      *
@@ -45,21 +47,25 @@ public record Produced(
     }
 
     public static Produced undecided(List<Integer> slots, long sinceMs) {
-        return new Produced(-1, sinceMs, false, 0, List.of(), slots);
+        return new Produced(-1, sinceMs, false, 0, List.of(), slots, 0);
     }
 
     /** A batch that joined the queue. */
     public Produced(long baseOffset, long storeTimeMs, boolean duplicate) {
-        this(baseOffset, storeTimeMs, duplicate, 0, List.of(), List.of());
+        this(baseOffset, storeTimeMs, duplicate, 0, List.of(), List.of(), 0);
     }
 
     /** A batch whose messages have dedupe keys. */
     public Produced(long baseOffset, long storeTimeMs, boolean duplicate, List<Stored> keyed) {
-        this(baseOffset, storeTimeMs, duplicate, 0, keyed, List.of());
+        this(baseOffset, storeTimeMs, duplicate, 0, keyed, List.of(), 0);
     }
 
     /** A batch whose messages are held, the first under this id. */
     public static Produced held(long heldId, long storeTimeMs, boolean duplicate) {
-        return new Produced(-1, storeTimeMs, duplicate, heldId, List.of(), List.of());
+        return new Produced(-1, storeTimeMs, duplicate, heldId, List.of(), List.of(), 0);
+    }
+
+    public Produced replacing(int timers) {
+        return new Produced(baseOffset, storeTimeMs, duplicate, heldId, keyed, undecided, timers);
     }
 }

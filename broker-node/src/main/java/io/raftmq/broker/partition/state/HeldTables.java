@@ -27,6 +27,7 @@ public final class HeldTables implements HeldStore, DueIndex {
     private final TombstoneCover dueRows;
     private final TombstoneCover bodyRows;
     private @Nullable DueWindow window;
+    private @Nullable SearchStarts searchStarts;
     /** No body lies below this Raft index. Bodies go from below, and what was deleted would be gone over each time. */
     private long lowestBody;
 
@@ -126,6 +127,23 @@ public final class HeldTables implements HeldStore, DueIndex {
             found.add(HeldKeys.heldOf(key));
             return found.size() < most;
         });
+        return found;
+    }
+
+    /**
+     * As {@link #found}, for a hash that may be searched for often.
+     *
+     * @param nextId the id that the next held message gets
+     */
+    public List<Long> search(long hash, long from, int most, long nextId) {
+        if (searchStarts == null) {
+            searchStarts = new SearchStarts();
+        }
+        long start = searchStarts.get(hash);
+        List<Long> found = found(hash, Math.max(from, start), most);
+        if (from <= start) {
+            searchStarts.put(hash, found.isEmpty() ? nextId : found.get(0));
+        }
         return found;
     }
 

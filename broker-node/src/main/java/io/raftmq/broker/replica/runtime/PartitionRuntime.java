@@ -62,6 +62,8 @@ public final class PartitionRuntime implements GroupListener {
             ApiKey.RECEIVE,
             ApiKey.ACK,
             ApiKey.SYNC_LITE,
+            ApiKey.FIND_TIMERS,
+            ApiKey.CANCEL_TIMER,
             ApiKey.END_TRANSACTION,
             ApiKey.CHECK_TRANSACTIONS,
             ApiKey.LIST_OFFSETS);

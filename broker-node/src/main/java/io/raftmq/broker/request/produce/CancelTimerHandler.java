@@ -10,8 +10,11 @@ import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
+import io.raftmq.client.wire.TimerCancellation;
 import io.raftmq.client.wire.proto.CancelTimerRequest;
 import io.raftmq.client.wire.proto.CancelTimerResponse;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /** CANCEL_TIMER: a timed message is never delivered, if it has not been yet. */
 final class CancelTimerHandler implements ApiHandler<CancelTimerRequest> {
@@ -25,24 +28,50 @@ final class CancelTimerHandler implements ApiHandler<CancelTimerRequest> {
 
     @Override
     public void handle(Call call, CancelTimerRequest request) {
-        InvalidRequestException.require(request.getHeldId() > 0, "held_id must be positive");
+        List<Long> ids = ids(request);
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         HeldAccess access = Callers.access(call, partitions.image());
         if (partition != null) {
+            // A deposed leader may not know the timer yet.
             partition.submit(
                     call,
-                    leader -> leader.settle(
+                    leader -> leader.settleEach(
                             call,
-                            leader.leader().decideCancelTimer(request.getHeldId(), access, leader.nowMs()),
-                            cancelled -> answer(cancelled, leader.counted())));
+                            leader.leader().decideCancelTimers(ids, access, leader.nowMs()),
+                            result -> !result.isSo(),
+                            results -> answer(results, leader.counted())));
         }
     }
 
-    private CancelTimerResponse answer(Cancelled cancelled, PartitionCounters partition) {
-        if (cancelled == Cancelled.NOW) {
+    private static List<Long> ids(CancelTimerRequest request) {
+        List<Long> ids = request.getHeldIdsList();
+        if (ids.isEmpty()) {
+            InvalidRequestException.require(request.getHeldId() > 0, "held_id must be positive");
+            return List.of(request.getHeldId());
+        }
+        InvalidRequestException.require(
+                request.getHeldId() == 0
+                        && ids.size() <= TimerCancellation.MAX_IDS
+                        && ids.get(0) > 0
+                        && IntStream.range(1, ids.size()).allMatch(i -> ids.get(i - 1) < ids.get(i)),
+                "held_ids must be at most " + TimerCancellation.MAX_IDS + " positive, ascending ids, without held_id");
+        return ids;
+    }
+
+    private CancelTimerResponse answer(List<Cancelled> results, PartitionCounters partition) {
+        count(results.stream().filter(result -> result == Cancelled.NOW).count(), counters, partition);
+        int cancelled = (int) results.stream().filter(Cancelled::isSo).count();
+        return CancelTimerResponse.newBuilder()
+                .setCancelled(cancelled > 0)
+                .setHandled(results.size())
+                .setCount(cancelled)
+                .build();
+    }
+
+    static void count(long cancelled, BrokerCounters counters, PartitionCounters partition) {
+        for (long i = 0; i < cancelled; i++) {
             counters.timers().cancelled();
             partition.add(PartitionCounters.Event.TIMER_CANCELLED, 1);
         }
-        return CancelTimerResponse.newBuilder().setCancelled(cancelled.isSo()).build();
     }
 }

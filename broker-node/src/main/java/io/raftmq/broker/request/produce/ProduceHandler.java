@@ -15,9 +15,11 @@ import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.Callers;
 import io.raftmq.broker.request.common.FlowControl;
+import io.raftmq.broker.request.common.InvalidRequestException;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.KeyedPartition;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.GatewayRetryRequest;
 import io.raftmq.client.wire.proto.KeyedResult;
@@ -79,7 +81,9 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
                     ? CopyBatches.marked(
                             sent, call.caller().session().principal(), request.getTopicUid(), partitions.image())
                     : sent;
-            batch = marked.withDelays(request.getDelaysMsList());
+            CheckedBatch keyed =
+                    retry || request.getTimerKey().isEmpty() ? marked : withTimerKey(call, request, topic, marked);
+            batch = keyed.withDelays(request.getDelaysMsList());
         } catch (BatchRefusedException e) {
             call.fail(e.code(), String.valueOf(e.getMessage()));
             return;
@@ -123,6 +127,15 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
         });
     }
 
+    private CheckedBatch withTimerKey(Call call, ProduceRequest request, @Nullable Topic topic, CheckedBatch batch) {
+        FindTimersHandler.requireLevel(partitions.image());
+        InvalidRequestException.require(
+                topic == null
+                        || request.getPartition() == KeyedPartition.of(request.getTimerKey(), topic.firstPartitions()),
+                "the timer key belongs to another partition; if the topic was recreated, send the message again");
+        return batch.withTimerKey(request.getTimerKey(), Callers.access(call, partitions.image()));
+    }
+
     private void count(PartitionCounters partition, BatchKind kind, Produced produced, int count, int bytes) {
         if (!produced.duplicate()) {
             int repeated = 0;
@@ -132,6 +145,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
             counters.stored(count - repeated, bytes);
             partition.stored(kind, count - repeated, bytes);
             counters.repeated(repeated);
+            CancelTimerHandler.count(produced.replaced(), counters, partition);
         } else {
             counters.repeated(produced.keyed().size());
         }

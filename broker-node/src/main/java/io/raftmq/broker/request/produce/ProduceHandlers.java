@@ -18,6 +18,7 @@ public final class ProduceHandlers {
                 ApiKey.PRODUCE,
                 new ProduceHandler(lookup, node.sendGate(), shared.flow(), counters, node.monotonicNanos()));
         table.put(ApiKey.CANCEL_TIMER, new CancelTimerHandler(lookup, counters));
+        table.put(ApiKey.FIND_TIMERS, new FindTimersHandler(lookup));
         table.put(ApiKey.END_TRANSACTION, new EndTransactionHandler(lookup, counters.transactions()));
         table.put(
                 ApiKey.CHECK_TRANSACTIONS,

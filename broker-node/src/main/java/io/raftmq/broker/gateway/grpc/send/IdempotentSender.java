@@ -44,13 +44,13 @@ final class IdempotentSender {
                 && SdkIds.isGenerated(send.messages().get(0).uniqueId());
     }
 
-    /** Call it on the client's loop. Only a FIFO send keeps the partition that it names. */
+    /** Call it on the client's loop. Only a FIFO send or one with a timer key keeps the partition that it names. */
     CompletableFuture<Send.Stored> send(Rpc rpc, Send send) {
         MessageRecord first = send.messages().get(0);
         // Containers can have equal MAC addresses and process ids, and so equal message ids.
         GatewayRetryKey key =
                 RetryKeys.of(send, send.clientId() + "/" + first.deliverAtMs()).build();
-        if (first.messageGroup() != null) {
+        if (first.messageGroup() != null || send.timerKey() != null) {
             return sender.send(send.with(send.partition(), key), rpc::isGivenUp, SendHandler.leaderWait(rpc));
         }
         List<Integer> own = SdkIds.partitions(send.clientId(), Objects.requireNonNull(first.uniqueId()), send.topic());

@@ -10,6 +10,7 @@ import io.raftmq.broker.gateway.common.IgnoredProperties;
 import io.raftmq.broker.gateway.common.LeaderWait;
 import io.raftmq.broker.gateway.common.MessageSender;
 import io.raftmq.broker.gateway.common.Send;
+import io.raftmq.broker.gateway.common.TimerSends;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.codec.SentMessages;
@@ -30,6 +31,7 @@ import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.KeyedPartition;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.proto.FindTimersRequest;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import io.raftmq.meta.model.Topic;
 import java.util.ArrayList;
@@ -154,7 +156,7 @@ final class SendHandler {
         String key = first.messageGroup() != null
                 ? first.messageGroup()
                 : first.properties().get(MessageRecord.DEDUPE_KEY);
-        Send asked = new Send(
+        Send sent = new Send(
                 topic,
                 key == null ? 0 : KeyedPartition.of(key, topic.firstPartitions()),
                 records,
@@ -162,12 +164,19 @@ final class SendHandler {
                 client.user(),
                 client.id());
         if (attempt == 1) {
-            IgnoredProperties.report(client.node(), "grpc", asked, Map.of());
+            IgnoredProperties.report(client.node(), "grpc", sent, Map.of());
         }
+        FindTimersRequest cancelled = TimerSends.cancellation(sent, client.image());
+        if (cancelled != null) {
+            // The number of cancelled timers stands in for the offset.
+            return sender.cancelTimers(sent, cancelled, client.loop(), rpc::isGivenUp, leaderWait(rpc))
+                    .thenApply(count -> response(sent, new Send.Stored(0, List.of(count), false)));
+        }
+        Send asked = TimerSends.routed(sent, client.image());
         if (idempotent.takes(rpc, asked)) {
             return idempotent.send(rpc, asked).thenApply(stored -> response(asked, stored));
         }
-        if (key != null) {
+        if (key != null || asked.timerKey() != null) {
             // No retry here: it could overtake a later send of the same message group.
             return sender.send(asked, rpc::isGivenUp, leaderWait(rpc)).thenApply(stored -> response(asked, stored));
         }

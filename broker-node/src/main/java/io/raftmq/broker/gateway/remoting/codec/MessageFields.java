@@ -8,6 +8,7 @@ import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.CopyProperties;
 import io.raftmq.client.wire.MessageKeys;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.TimerKeys;
 import io.raftmq.client.wire.ids.MessageIds;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -152,7 +153,16 @@ public final class MessageFields {
         } else {
             at = number(properties, "TIMER_DELIVER_MS");
         }
-        return at > nowMs ? at : MessageRecord.UNSET;
+        if (at > nowMs) {
+            return at;
+        }
+        // A timer that is already due still replaces the pending one of its key.
+        return properties.containsKey(TimerKeys.PROPERTY) && hasTimer(properties) ? nowMs : MessageRecord.UNSET;
+    }
+
+    /** Whether the message asks for a delivery time, even a past one, other than by a delay level. */
+    public static boolean hasTimer(Map<String, String> properties) {
+        return !properties.containsKey(TIMER_USED) && TIMERS.stream().anyMatch(properties::containsKey);
     }
 
     /** Replaces any delay in the properties by a level; 0 is none. */

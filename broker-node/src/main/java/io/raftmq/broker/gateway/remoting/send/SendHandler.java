@@ -5,6 +5,7 @@ import io.raftmq.broker.config.SendSettings;
 import io.raftmq.broker.gateway.common.IgnoredProperties;
 import io.raftmq.broker.gateway.common.LeaderWait;
 import io.raftmq.broker.gateway.common.Send;
+import io.raftmq.broker.gateway.common.TimerSends;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.BodyCompression;
 import io.raftmq.broker.gateway.remoting.codec.Command;
@@ -20,7 +21,9 @@ import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.TimerKeys;
 import io.raftmq.client.wire.ids.OffsetId;
+import io.raftmq.client.wire.proto.FindTimersRequest;
 import io.raftmq.client.wire.proto.TransactionTerms;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
@@ -121,7 +124,7 @@ final class SendHandler implements CommandHandler {
         int partition = anyQueue ? ThreadLocalRandom.current().nextInt(topic.writeQueues()) : header.queueId();
         TransactionTerms terms = HalfMessages.terms(
                 header, () -> context.node().defaults().firstCheck(settings), settings.checkInterval());
-        Send send = LiteSends.route(new Send(
+        Send sent = LiteSends.route(new Send(
                 topic,
                 partition,
                 records(exchange, header, topic, body, terms != null),
@@ -131,7 +134,7 @@ final class SendHandler implements CommandHandler {
         IgnoredProperties.report(
                 context.node(),
                 "rocketmq",
-                send,
+                sent,
                 header.batch() ? BatchProperties.notCopied(header.properties()) : Map.of());
         CopyRecorder recorder =
                 CopyRecorder.ofSend(context.node(), exchange, header).orElse(null);
@@ -139,6 +142,16 @@ final class SendHandler implements CommandHandler {
         LeaderWait wait = exchange.request().isOneWay() && exchange.connection().hasRoomToSpare()
                 ? LeaderWait.until(Long.MAX_VALUE, false)
                 : LeaderWait.unknownDeadline();
+        FindTimersRequest cancelled = TimerSends.cancellation(sent, exchange.image());
+        if (cancelled != null) {
+            return context.sender()
+                    .cancelTimers(
+                            sent, cancelled, exchange.connection().loop(), exchange.givenUp(header.bornMs()), wait)
+                    .thenCombine(
+                            context.writerFor(exchange),
+                            (count, writer) -> cancelResponse(exchange, header, sent, count, writer));
+        }
+        Send send = TimerSends.routed(sent, exchange.image());
         CompletableFuture<Send.Stored> result = SendAttempt.suits(exchange, header, send)
                 ? new SendAttempt(context, unanswered, exchange, header, send).store()
                 : context.sender().send(send, exchange.givenUp(header.bornMs()), wait);
@@ -212,5 +225,31 @@ final class SendHandler implements CommandHandler {
             fields.put("recallHandle", handle.encode());
         }
         return request.success().withFields(fields);
+    }
+
+    /** The number of cancelled timers stands in for the offset, and the offset id names no message. */
+    private static Command cancelResponse(
+            Exchange exchange, SendHeader header, Send send, long cancelled, StoredMessageWriter writer) {
+        // As in RocketMQ, whose TIMER_DEL_UNIQKEY is sent with the time of the timer.
+        if (cancelled == 0
+                && !header.properties().containsKey(TimerKeys.CANCEL)
+                && MessageFields.hasTimer(header.properties())
+                && BatchKind.of(send.messages().get(0)) == BatchKind.NORMAL) {
+            throw new RefusedException(
+                    ResponseCode.MESSAGE_ILLEGAL, "the timer cannot be cancelled: its time has passed");
+        }
+        return exchange.request()
+                .success()
+                .withFields(Map.of(
+                        "msgId",
+                        writer.messageId(OffsetId.of(send.topic().uid(), 0, 0, true)),
+                        "queueId",
+                        Integer.toString(send.partition()),
+                        "queueOffset",
+                        Long.toString(cancelled),
+                        "MSG_REGION",
+                        "DefaultRegion",
+                        "TRACE_ON",
+                        "true"));
     }
 }
