@@ -12,6 +12,7 @@ import io.raftmq.broker.tool.migrate.FakeRocketMq;
 import io.raftmq.broker.tool.migrate.FakeRocketMq.FakeQueue;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.meta.model.BacklogLimit;
 import io.raftmq.meta.model.TopicAttributes;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +89,8 @@ class MigrationCutoverTest extends MigrationFixture {
         migrate("group disabled").fails(0, "paused here");
         assertThat(bodies("attributed", 0).stream().map(String::length)).containsExactly(9 << 20);
         var config = gateway.image().topic("attributed").orElseThrow().config();
-        assertThat(config.attributes()).isEqualTo(new TopicAttributes(false, false, 0, 0, "FIFO", true, false));
+        assertThat(config.attributes())
+                .isEqualTo(new TopicAttributes(false, false, 0, 0, "FIFO", true, false, BacklogLimit.NONE));
         assertThat(config.retentionMs()).isEqualTo(240 * 3_600_000L);
         assertThat(client.admin()
                         .describeGroup("disabled")

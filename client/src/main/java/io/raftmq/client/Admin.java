@@ -39,6 +39,21 @@ public interface Admin {
      */
     TopicDescription alterTopic(String name, int partitions, TopicSettings change);
 
+    /**
+     * Makes a topic refuse sends with {@link FailureCode#QUOTA_EXCEEDED} while a consumer group lags by more than so many messages
+     * in it. A group that has had no consumer for 10 minutes does not count. Requires feature level 5.
+     *
+     * @param messages positive, or -1 for no limit
+     */
+    default void setBacklogLimit(String topic, long messages) {
+        throw new UnsupportedOperationException("setBacklogLimit");
+    }
+
+    /** Returns a topic's {@linkplain #setBacklogLimit backlog limit}, or -1 if it has none. */
+    default long backlogLimit(String topic) {
+        throw new UnsupportedOperationException("backlogLimit");
+    }
+
     /** Deletes a topic and all its messages. */
     void deleteTopic(String name);
 

@@ -36,6 +36,10 @@ public record AdminParams(Params params, UnaryOperator<String> naming) {
         return topicSettings(replicas, Durations::parse);
     }
 
+    public @Nullable Long backlogLimit() {
+        return value("backlogLimit", Syntax::backlogLimit);
+    }
+
     public TopicSettings topicChange() {
         return topicSettings(null, Durations::parseLifetime);
     }

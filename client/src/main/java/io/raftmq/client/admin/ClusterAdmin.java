@@ -171,6 +171,16 @@ public final class ClusterAdmin implements Admin {
     }
 
     @Override
+    public void setBacklogLimit(String topic, long messages) {
+        topics.setBacklogLimit(topic, messages);
+    }
+
+    @Override
+    public long backlogLimit(String topic) {
+        return topics.backlogLimit(topic);
+    }
+
+    @Override
     public Deletion previewDeleteTopic(String topic) {
         return trims.previewDelete(topic);
     }

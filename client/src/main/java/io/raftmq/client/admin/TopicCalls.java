@@ -22,6 +22,7 @@ import java.util.UUID;
 /** Topics: made, looked at, changed and deleted. Thread-safe. */
 final class TopicCalls {
     private static final int SETTINGS_LEVEL = 4;
+    private static final int BACKLOG_LIMIT_LEVEL = 5;
 
     private final MetadataCalls metadata;
 
@@ -111,6 +112,20 @@ final class TopicCalls {
                 .setChange(Descriptions.change(change))
                 .build();
         return Descriptions.topic(metadata.call(ApiKey.ALTER_TOPIC, request).getTopic());
+    }
+
+    void setBacklogLimit(String name, long messages) {
+        if (messages != -1) {
+            requireUpgraded("a backlog limit", BACKLOG_LIMIT_LEVEL, List.of(name));
+        }
+        AlterTopicRequest.Builder request = AlterTopicRequest.newBuilder().setName(name);
+        request.getChangeBuilder().setBacklogLimit(messages);
+        metadata.call(ApiKey.ALTER_TOPIC, request.build());
+    }
+
+    long backlogLimit(String name) {
+        long messages = info(name).getSettings().getBacklogLimit();
+        return messages > 0 ? messages : -1;
     }
 
     /** Deletes the topic that has the name now: a request that arrives late spares the next one of that name. */

@@ -14,6 +14,7 @@ import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.cli.support.Units;
 import io.raftmq.client.ops.GroupReport;
 import io.raftmq.client.ops.Syntax;
+import io.raftmq.client.ops.TopicOps;
 import io.raftmq.client.ops.json.ClusterJson;
 import io.raftmq.client.ops.json.GroupJson;
 import io.raftmq.client.ops.json.Json;
@@ -79,12 +80,13 @@ final class Descriptions {
         return Shown.of(table.toString(), TopicJson.PLACEMENT.jsonArray(all));
     }
 
-    static Shown topic(TopicDescription topic) {
+    static Shown topic(TopicOps.Described topic) {
         return Shown.of(text(topic, null), TopicJson.TOPIC.json(topic));
     }
 
     /** @param inherited the disk-full policy of a topic that sets none; null if it is not known */
-    static String text(TopicDescription topic, @Nullable String inherited) {
+    static String text(TopicOps.Described described, @Nullable String inherited) {
+        TopicDescription topic = described.topic();
         TopicSettings settings = topic.settings();
         return "topic " + topic.name() + " (uid " + Long.toHexString(topic.uid()) + ") (" + topic.uid()
                 + " in logs and object names)"
@@ -100,6 +102,7 @@ final class Descriptions {
                         : ", disk-full policy " + settings.diskFullPolicy())
                 + (inherited == null ? "" : ", disk-full policy " + inherited + " (inherited)")
                 + (settings.dedupeRetries() == null ? "" : ", dedupe retries")
+                + (described.backlogLimit() < 0 ? "" : ", backlog limit " + described.backlogLimit())
                 + (settings.permission() == null ? "" : ", permission " + settings.permission()) + "\n"
                 + partitions(List.of(topic)).text();
     }

@@ -6,6 +6,7 @@ import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.cli.support.Shown;
+import io.raftmq.client.ops.TopicOps;
 import io.raftmq.client.ops.UsageTotals;
 import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.ops.json.TopicJson;
@@ -22,9 +23,10 @@ final class InheritedPolicy {
         PartitionUsage.Tier tier = usage == null ? null : usage.tier();
         boolean tiered = topic.settings().localRetention() != null || (tier != null && tier.archivedBytes() > 0);
         String policy = topic.settings().diskFullPolicy() == null && !tiered ? ofLeaders(admin, topic) : null;
+        var described = new TopicOps.Described(topic, admin.backlogLimit(topic.name()));
         return Shown.of(
-                Descriptions.text(topic, policy),
-                Json.plus(TopicJson.TOPIC.json(topic), "inheritedDiskFullPolicy", policy));
+                Descriptions.text(described, policy),
+                Json.plus(TopicJson.TOPIC.json(described), "inheritedDiskFullPolicy", policy));
     }
 
     private static String ofLeaders(Admin admin, TopicDescription topic) {

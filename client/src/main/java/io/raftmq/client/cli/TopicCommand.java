@@ -79,9 +79,11 @@ final class TopicCommand {
             if (replicas != null) {
                 wanted = wanted.withReplicationFactor(replicas);
             }
-            TopicOps.create(admin, name, partitions, wanted, ifNotExists)
-                    .ifPresent(created -> TierText.warnAfterChange(root, admin, settings(settings), created));
-            return Descriptions.topic(Leaders.await(admin, name, root.timeout()));
+            var created = TopicOps.create(admin, name, partitions, wanted, backlogLimit(settings), ifNotExists);
+            created.ifPresent(made -> TierText.warnAfterChange(root, admin, settings(settings), made.topic()));
+            return Descriptions.topic(new TopicOps.Described(
+                    Leaders.await(admin, name, root.timeout()),
+                    created.map(TopicOps.Described::backlogLimit).orElseGet(() -> admin.backlogLimit(name))));
         });
     }
 
@@ -151,9 +153,10 @@ final class TopicCommand {
                             .describeTopic(name)
                             .map(known -> known.partitions().size())
                             .orElse(0);
-            TopicDescription topic = TopicOps.alter(client.admin(), name, partitions, settings(settings), replicas);
-            root.print(Descriptions.topic(topic));
-            TierText.warnAfterChange(root, client.admin(), settings(settings), topic);
+            var altered = TopicOps.alter(
+                    client.admin(), name, partitions, settings(settings), backlogLimit(settings), replicas);
+            root.print(Descriptions.topic(altered));
+            TierText.warnAfterChange(root, client.admin(), settings(settings), altered.topic());
             if (before > 0 && partitions > before) {
                 root.warn(
                         "partition keys and queue selectors now map to other partitions, so a key's new messages can overtake"
@@ -242,6 +245,10 @@ final class TopicCommand {
                     + TopicOps.toleratedFailures(replicas) + " of its nodes are down");
             confirmation.ask(root, "Lower the replication factor of " + name + " to " + replicas + "?");
         }
+    }
+
+    private static @Nullable Long backlogLimit(@Nullable Settings given) {
+        return given == null ? null : given.backlogLimit;
     }
 
     private static TopicSettings settings(@Nullable Settings given) {
@@ -339,5 +346,12 @@ final class TopicCommand {
                 paramLabel = "true|false",
                 description = "Store the retries of RocketMQ's classic producers once")
         private @Nullable Boolean dedupeRetries;
+
+        @Option(
+                names = "--backlog-limit",
+                paramLabel = "N|none",
+                converter = Units.BacklogLimitConverter.class,
+                description = "Refuse sends while a consumer group lags by more than N messages in this topic")
+        private @Nullable Long backlogLimit;
     }
 }

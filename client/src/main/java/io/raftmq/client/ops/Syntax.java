@@ -100,6 +100,18 @@ public final class Syntax {
         return (int) Math.min(Integer.MAX_VALUE, Sizes.parse(text));
     }
 
+    /** A number of messages; -1 for {@code none}. Zero is refused, since it could mean no limit or no lag. */
+    public static long backlogLimit(String text) {
+        String value = text.strip();
+        if (value.equalsIgnoreCase("none") || value.equals("-1")) {
+            return -1;
+        } else if (!value.matches("[1-9][0-9]{0,17}")) {
+            throw new ValueException(
+                    text, "is not a backlog limit; write a positive number of messages, such as 100000, or none");
+        }
+        return Long.parseLong(value);
+    }
+
     /** Bytes per second; 0 for {@code none}. */
     public static long byteRate(String text) {
         return Math.max(0, Sizes.parse(text));

@@ -22,7 +22,14 @@ public final class TopicOps {
     /** What a trim deleted, or would delete. */
     public record Trim(Deletion deletion, boolean dryRun) {}
 
+    /** @param backlogLimit -1 for none */
+    public record Described(TopicDescription topic, long backlogLimit) {}
+
     private TopicOps() {}
+
+    public static Described describe(Admin admin, String name) {
+        return new Described(existing(admin, name), admin.backlogLimit(name));
+    }
 
     public static TopicDescription existing(Admin admin, String name) {
         return admin.describeTopic(name)
@@ -31,10 +38,17 @@ public final class TopicOps {
     }
 
     /** Empty if the topic exists and {@code ifNotExists} allows that. */
-    public static Optional<TopicDescription> create(
-            Admin admin, String name, int partitions, TopicSettings settings, boolean ifNotExists) {
+    public static Optional<Described> create(
+            Admin admin,
+            String name,
+            int partitions,
+            TopicSettings settings,
+            @Nullable Long backlogLimit,
+            boolean ifNotExists) {
         try {
-            return Optional.of(admin.createTopic(name, partitions, settings));
+            TopicDescription created = admin.createTopic(name, partitions, settings);
+            return Optional.of(
+                    backlogLimit == null ? new Described(created, -1) : limitNew(admin, created, backlogLimit));
         } catch (RaftMqException e) {
             if (ifNotExists && e.code() == FailureCode.TOPIC_EXISTS) {
                 return Optional.empty();
@@ -43,19 +57,41 @@ public final class TopicOps {
         }
     }
 
+    private static Described limitNew(Admin admin, TopicDescription created, long backlogLimit) {
+        try {
+            admin.setBacklogLimit(created.name(), backlogLimit);
+            return new Described(created, backlogLimit);
+        } catch (RaftMqException e) {
+            throw new RaftMqException(
+                    e.code(),
+                    false,
+                    e.outcomeUnknown(),
+                    "topic " + created.name() + " was created, but setting its backlog limit failed: " + e.getMessage(),
+                    e);
+        }
+    }
+
     /**
      * Changes the replication factor last, because that may erase replicas, which must not happen if another change is refused.
      *
      * @param partitions 0 keeps the count
      */
-    public static TopicDescription alter(
-            Admin admin, String name, int partitions, TopicSettings settings, @Nullable Integer replicas) {
+    public static Described alter(
+            Admin admin,
+            String name,
+            int partitions,
+            TopicSettings settings,
+            @Nullable Long backlogLimit,
+            @Nullable Integer replicas) {
         TopicDescription altered = admin.alterTopic(name, partitions, settings);
-        if (replicas == null) {
-            return altered;
+        if (backlogLimit != null) {
+            admin.setBacklogLimit(name, backlogLimit);
         }
-        admin.setReplicationFactor(name, replicas);
-        return existing(admin, name);
+        if (replicas != null) {
+            admin.setReplicationFactor(name, replicas);
+            altered = existing(admin, name);
+        }
+        return new Described(altered, backlogLimit != null ? backlogLimit : admin.backlogLimit(name));
     }
 
     /**

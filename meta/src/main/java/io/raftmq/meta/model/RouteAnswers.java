@@ -138,6 +138,7 @@ public final class RouteAnswers {
                 .setMessageType(config.attributes().messageType())
                 .setOrdered(config.attributes().ordered())
                 .setDedupeRetries(config.attributes().dedupeRetries())
+                .setBacklogLimit(config.attributes().backlogLimit().messages())
                 .build();
     }
 

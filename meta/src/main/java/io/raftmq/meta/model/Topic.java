@@ -150,6 +150,10 @@ public record Topic(
         return SystemTopic.holdsCopies(name);
     }
 
+    public BacklogLimit backlogLimit() {
+        return config.attributes().backlogLimit();
+    }
+
     /** How many partitions classic consumers are told of. */
     public int readQueues() {
         return listed(config.attributes().readQueues());

@@ -3,7 +3,7 @@ package io.raftmq.meta.model;
 import io.raftmq.client.wire.LiteTopics;
 
 /**
- * A topic's permission, and what RocketMQ's tools have declared about it.
+ * A topic's permission and backlog limit, and what RocketMQ's tools have declared about it.
  *
  * @param readQueues how many partitions classic consumers are told of; 0 for all
  * @param writeQueues how many partitions RocketMQ's producers choose from; 0 for all
@@ -17,8 +17,10 @@ public record TopicAttributes(
         int writeQueues,
         String messageType,
         boolean ordered,
-        boolean dedupeRetries) {
-    public static final TopicAttributes NONE = new TopicAttributes(false, false, 0, 0, "", false, false);
+        boolean dedupeRetries,
+        BacklogLimit backlogLimit) {
+    public static final TopicAttributes NONE =
+            new TopicAttributes(false, false, 0, 0, "", false, false, BacklogLimit.NONE);
 
     /** Whether its message groups are lite topics. */
     public boolean isLite() {

@@ -139,6 +139,9 @@ public final class FeatureLevel {
     /** From here on the namespaces of RocketMQ's gRPC clients can be kept apart. */
     public static final int NAMESPACES = 5;
 
+    /** From here on a topic can have a backlog limit. The metadata stores which groups count for it. */
+    public static final int BACKLOG_LIMIT = 5;
+
     /** From here on there are lite topics, and groups that subscribe to them. */
     public static final int LITE = 5;
 

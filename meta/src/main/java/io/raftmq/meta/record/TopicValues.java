@@ -2,6 +2,7 @@ package io.raftmq.meta.record;
 
 import io.raftmq.client.wire.proto.DiskFullPolicy;
 import io.raftmq.client.wire.proto.FlushMode;
+import io.raftmq.meta.model.BacklogLimit;
 import io.raftmq.meta.model.LocalRetention;
 import io.raftmq.meta.model.Partition;
 import io.raftmq.meta.model.PartitionRestore;
@@ -38,6 +39,8 @@ public final class TopicValues {
                 .setMessageType(config.attributes().messageType())
                 .setOrdered(config.attributes().ordered())
                 .setDedupeRetries(config.attributes().dedupeRetries())
+                .setBacklogLimit(config.attributes().backlogLimit().messages())
+                .addAllBacklogGroups(config.attributes().backlogLimit().groups())
                 .setLocalRetentionMs(config.localRetention().ms())
                 .setLocalRetentionBytes(config.localRetention().bytes())
                 .build();
@@ -67,7 +70,8 @@ public final class TopicValues {
                         value.getWriteQueues(),
                         value.getMessageType(),
                         value.getOrdered(),
-                        value.getDedupeRetries()),
+                        value.getDedupeRetries(),
+                        new BacklogLimit(value.getBacklogLimit(), value.getBacklogGroupsList())),
                 new LocalRetention(value.getLocalRetentionMs(), value.getLocalRetentionBytes()),
                 value.hasStandbyReplicas() ? value.getStandbyReplicas() : TopicConfig.DEFAULT_STANDBY_REPLICAS);
     }

@@ -5,6 +5,7 @@ import io.raftmq.client.wire.proto.DiskFullPolicy;
 import io.raftmq.client.wire.proto.FlushMode;
 import io.raftmq.client.wire.proto.TopicSettings;
 import io.raftmq.client.wire.proto.TopicSettingsChange;
+import io.raftmq.meta.model.BacklogLimit;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.TopicAttributes;
 import io.raftmq.meta.model.TopicConfig;
@@ -40,7 +41,10 @@ final class TopicLimits {
                                 asked.getWriteQueues(),
                                 asked.getMessageType(),
                                 asked.getOrdered(),
-                                asked.getDedupeRetries()),
+                                asked.getDedupeRetries(),
+                                asked.getBacklogLimit() == 0
+                                        ? BacklogLimit.NONE
+                                        : changed(BacklogLimit.NONE, asked.getBacklogLimit())),
                         LocalRetentionRules.of(asked),
                         asked.hasStandbyReplicas() ? asked.getStandbyReplicas() : TopicConfig.DEFAULT_STANDBY_REPLICAS),
                 image);
@@ -71,7 +75,15 @@ final class TopicLimits {
                 change.hasWriteQueues() ? change.getWriteQueues() : now.writeQueues(),
                 change.hasMessageType() ? change.getMessageType() : now.messageType(),
                 change.hasOrdered() ? change.getOrdered() : now.ordered(),
-                change.hasDedupeRetries() ? change.getDedupeRetries() : now.dedupeRetries());
+                change.hasDedupeRetries() ? change.getDedupeRetries() : now.dedupeRetries(),
+                change.hasBacklogLimit() ? changed(now.backlogLimit(), change.getBacklogLimit()) : now.backlogLimit());
+    }
+
+    private static BacklogLimit changed(BacklogLimit now, long messages) {
+        Bounds.check(
+                messages == TopicConfig.UNLIMITED || messages > 0,
+                "backlog_limit is " + messages + "; it must be -1 (unlimited) or positive");
+        return messages > 0 ? new BacklogLimit(messages, now.groups()) : BacklogLimit.NONE;
     }
 
     static void checkAttributes(String topic, int partitions, TopicAttributes attributes, MetadataImage image) {
@@ -83,6 +95,12 @@ final class TopicLimits {
             Bounds.check(
                     !SystemTopic.holdsCopies(topic),
                     "topic " + topic + " cannot have lite topics, because it stores a group's failed messages");
+        }
+        if (attributes.backlogLimit().isOn()) {
+            Bounds.level("a backlog limit", FeatureLevel.BACKLOG_LIMIT, image);
+            Bounds.check(
+                    !SystemTopic.holdsCopies(topic),
+                    "topic " + topic + " cannot have a backlog limit, because it stores a group's failed messages");
         }
         if (attributes.dedupeRetries()) {
             Bounds.level("dedupe_retries", FeatureLevel.RETRY_KEYS, image);

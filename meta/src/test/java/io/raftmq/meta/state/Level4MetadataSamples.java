@@ -2,6 +2,7 @@ package io.raftmq.meta.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.meta.model.BacklogLimit;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.LocalRetention;
 import io.raftmq.meta.model.MetadataImage;
@@ -70,7 +71,8 @@ public final class Level4MetadataSamples {
 
         Topic topic = image.topic("history").orElseThrow();
         assertThat(topic.config().localRetention()).isEqualTo(new LocalRetention(1_000, 2_000));
-        assertThat(topic.config().attributes()).isEqualTo(new TopicAttributes(true, true, 2, 1, "FIFO", true, true));
+        assertThat(topic.config().attributes())
+                .isEqualTo(new TopicAttributes(true, true, 2, 1, "FIFO", true, true, BacklogLimit.NONE));
         assertThat(topic.config().standbyReplicas()).isEqualTo(2);
         assertThat(topic.partitionRestores()).containsExactly(new PartitionRestore(0, 11, 12));
         assertThat(image.partitionsOf(topic).get(0).standbys())

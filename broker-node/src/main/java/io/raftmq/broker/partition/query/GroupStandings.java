@@ -152,6 +152,19 @@ public final class GroupStandings {
         return lags;
     }
 
+    /** One group's entry in {@link #lags}; -1 if it has not started here. */
+    public long lag(String name) {
+        DormantGroup dormant = state.groups.dormant().find(name);
+        if (dormant != null) {
+            return dormant.position() < 0 ? -1 : lag(name, dormant.position(), dormant.outstanding());
+        }
+        ConsumerGroup group = find(name);
+        long next = group == null ? -1 : state.positionOf(group);
+        return group == null || next < 0
+                ? -1
+                : lag(name, next, group.outstanding().messages());
+    }
+
     /** What a group has not consumed; null if it has no state here. */
     public @Nullable GroupBacklog backlog(String name, long nowMs) {
         ConsumerGroup group = find(name);

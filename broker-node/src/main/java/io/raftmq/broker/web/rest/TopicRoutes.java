@@ -6,7 +6,6 @@ import io.raftmq.broker.web.http.WebResponse;
 import io.raftmq.client.Deletion;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.StartFrom;
-import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.ops.Losses;
@@ -44,9 +43,12 @@ final class TopicRoutes {
             Field.of(
                     "permission",
                     "`READ_WRITE`, `READ_ONLY` (sends are refused), `WRITE_ONLY` (consumers wait) or `NONE`"),
+            Field.of(
+                    "backlogLimit:int",
+                    "Sends are refused while a group lags by more messages than this; -1 for no limit"),
             Field.of("dedupeRetries:bool", "Whether the retries of RocketMQ's classic producers are stored once"));
 
-    private record Details(TopicDescription topic, PartitionUsage.Report usage) {}
+    private record Details(TopicOps.Described topic, PartitionUsage.Report usage) {}
 
     private static final Shape<Details> DETAILS = new Shape<Details>("TopicDetails")
             .including(TopicJson.TOPIC, Details::topic)
@@ -164,21 +166,22 @@ final class TopicRoutes {
         String name = in.required("name");
         TopicSettings settings = in.values().newTopic(in.values().positive("replicationFactor"));
         int partitions = in.integer("partitions", 1, 10_000, TopicOps.DEFAULT_PARTITIONS);
-        return TopicOps.create(in.admin(), name, partitions, settings, in.flag("ifNotExists"))
+        return TopicOps.create(
+                        in.admin(), name, partitions, settings, in.values().backlogLimit(), in.flag("ifNotExists"))
                 .map(created -> Output.json(201, TopicJson.TOPIC, created))
-                .orElseGet(() -> Output.json(200, TopicJson.TOPIC, TopicOps.existing(in.admin(), name)));
+                .orElseGet(() -> Output.json(200, TopicJson.TOPIC, TopicOps.describe(in.admin(), name)));
     }
 
-    private static TopicDescription alter(Input in) {
+    private static TopicOps.Described alter(Input in) {
         int partitions = in.integer("partitions", 1, 10_000, 0);
         TopicSettings settings = in.values().topicChange();
         Integer replicas = in.values().positive("replicationFactor");
-        return TopicOps.alter(in.admin(), in.topic(), partitions, settings, replicas);
+        return TopicOps.alter(
+                in.admin(), in.topic(), partitions, settings, in.values().backlogLimit(), replicas);
     }
 
     private static Details describe(Input in) {
-        TopicDescription topic = TopicOps.existing(in.admin(), in.topic());
-        return new Details(topic, in.admin().usage(List.of(topic.name())));
+        return new Details(TopicOps.describe(in.admin(), in.topic()), in.admin().usage(List.of(in.topic())));
     }
 
     private static int nodeId(String text) {

@@ -61,6 +61,14 @@ public final class Units {
         }
     }
 
+    /** See {@link Syntax#backlogLimit}. */
+    public static final class BacklogLimitConverter implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            return parse(text, Syntax::backlogLimit);
+        }
+    }
+
     /** See {@link Syntax#maxMessageBytes}. */
     public static final class MessageSizeConverter implements ITypeConverter<Integer> {
         @Override

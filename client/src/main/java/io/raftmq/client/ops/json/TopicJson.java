@@ -12,6 +12,7 @@ import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicPermission;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.ops.TopicOps;
 import io.raftmq.client.ops.UsageTotals;
 import java.util.List;
 import java.util.Objects;
@@ -71,11 +72,15 @@ public final class TopicJson {
             .with("dedupeRetries", BOOL, settings -> Boolean.TRUE.equals(settings.dedupeRetries()))
             .with("standbyReplicas", INT, settings -> Objects.requireNonNullElse(settings.standbyReplicas(), 1));
 
-    public static final Shape<TopicDescription> TOPIC = new Shape<TopicDescription>("Topic")
+    private static final Shape<TopicDescription> DESCRIPTION = new Shape<TopicDescription>()
             .with("name", TEXT, TopicDescription::name)
             .with("uid", TEXT, topic -> Long.toHexString(topic.uid()))
             .including(SETTINGS, TopicDescription::settings)
             .with("partitions", PLACEMENT.list(), TopicJson::placements);
+
+    public static final Shape<TopicOps.Described> TOPIC = new Shape<TopicOps.Described>("Topic")
+            .including(DESCRIPTION, TopicOps.Described::topic)
+            .with("backlogLimit", INT, TopicOps.Described::backlogLimit);
 
     private static final Shape<PartitionUsage.Tier> TIER = new Shape<PartitionUsage.Tier>("TierUsage")
             .with("localBytes", INT, PartitionUsage.Tier::localBytes)

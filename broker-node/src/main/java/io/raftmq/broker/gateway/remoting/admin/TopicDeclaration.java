@@ -57,6 +57,9 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
         if (featureLevel < FeatureLevel.LITE && change.getMessageType().equals(LiteTopics.MESSAGE_TYPE)) {
             throw fields.needsUpgrade("message.type=LITE", FeatureLevel.LITE);
         }
+        fields.require(
+                change.getBacklogLimit() <= 0 || featureLevel >= FeatureLevel.BACKLOG_LIMIT,
+                "backlog.limit requires feature level " + FeatureLevel.BACKLOG_LIMIT);
         if (featureLevel < FeatureLevel.ATTRIBUTES) {
             if (!queues.equals(QueueCounts.of(queues.read()))) {
                 throw fields.needsUpgrade("setting a permission other than 6, or unequal queue counts,");
@@ -109,6 +112,12 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
                 fields.require(
                         value.matches("-1|0|"),
                         "lite.topic.expiration must be -1, because a lite topic lasts as long as its messages; set their retention with reserve.time");
+            case "backlog.limit" -> {
+                fields.require(
+                        value.matches("[1-9][0-9]{0,17}|-1|"),
+                        "backlog.limit must be a positive number of messages, or -1 for no limit");
+                change.setBacklogLimit(value.isEmpty() ? TopicConfig.UNLIMITED : Long.parseLong(value));
+            }
             case "cleanup.policy" ->
                 fields.require(
                         value.isEmpty() || value.equals("DELETE"),
@@ -139,6 +148,7 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
                         .setWriteQueues(stored(queues.write(), partitions))
                         .setMessageType(change.getMessageType())
                         .setOrdered(change.getOrdered())
+                        .setBacklogLimit(change.getBacklogLimit())
                         .setDedupeRetries(change.getDedupeRetries()))
                 .build();
     }
@@ -194,6 +204,9 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
         }
         if (topic != null && topic.config().attributes().dedupeRetries()) {
             attributes.put("dedupe.retries", "true");
+        }
+        if (topic != null && topic.backlogLimit().isOn()) {
+            attributes.put("backlog.limit", Long.toString(topic.backlogLimit().messages()));
         }
         return config;
     }

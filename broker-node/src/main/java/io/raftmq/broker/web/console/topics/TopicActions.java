@@ -42,6 +42,7 @@ public final class TopicActions {
         Field.select("flush", "topic.flush", "", "SYNC", "ASYNC"),
         Field.line("max-message-bytes", "topic.maxMessage", "4MiB"),
         Field.line("dedupe-window", "topic.dedupe", "4h"),
+        Field.line("backlog-limit", "topic.backlogLimit", "none"),
         Field.select("disk-full-policy", "topic.diskFull", "", "DEFAULT", "DELETE", "REFUSE")
     };
 
@@ -49,7 +50,13 @@ public final class TopicActions {
                     "topic-create", "action.createTopic", "action.createTopicHelp", "topic create", (request, form) -> {
                         int partitions = form.integer("partitions", 1, 10_000, TopicOps.DEFAULT_PARTITIONS);
                         TopicSettings settings = AdminParams.ofForm(form).newTopic(replicas(form));
-                        TopicOps.create(request.admin(), form.text("topic"), partitions, settings, false);
+                        TopicOps.create(
+                                request.admin(),
+                                form.text("topic"),
+                                partitions,
+                                settings,
+                                AdminParams.ofForm(form).backlogLimit(),
+                                false);
                         return new Outcome(label("done.created", form.text("topic")), Links.topic(form.text("topic")));
                     })
             .with(TOPIC.as(Field.Input.LINE), PARTITIONS, REPLICAS)
@@ -59,7 +66,13 @@ public final class TopicActions {
                     "topic-alter", "action.settings", "action.alterTopicHelp", "topic alter", (request, form) -> {
                         int partitions = form.integer("partitions", 1, 10_000, 0);
                         TopicSettings settings = AdminParams.ofForm(form).topicChange();
-                        TopicOps.alter(request.admin(), form.text("topic"), partitions, settings, replicas(form));
+                        TopicOps.alter(
+                                request.admin(),
+                                form.text("topic"),
+                                partitions,
+                                settings,
+                                AdminParams.ofForm(form).backlogLimit(),
+                                replicas(form));
                         return new Outcome(label("done.saved"), Links.topic(form.text("topic")));
                     })
             .with(TOPIC, PARTITIONS, REPLICAS)

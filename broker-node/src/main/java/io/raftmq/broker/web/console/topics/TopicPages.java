@@ -30,6 +30,7 @@ import io.raftmq.broker.web.console.view.Tone;
 import io.raftmq.broker.web.http.HttpError;
 import io.raftmq.client.wire.text.Durations;
 import io.raftmq.client.wire.text.Sizes;
+import io.raftmq.meta.model.BacklogLimit;
 import io.raftmq.meta.model.LocalRetention;
 import io.raftmq.meta.model.RetentionTimes;
 import io.raftmq.meta.model.TopicConfig;
@@ -84,6 +85,7 @@ public final class TopicPages {
         TopicConfig config = topic.topic().config();
         String diskFull = config.diskFullPolicy().name().replace("DISK_FULL_", "");
         LocalRetention local = config.localRetention();
+        BacklogLimit limit = topic.topic().backlogLimit();
         Optional<TopicStats.Tier> tier = topic.tier(cluster.timeMs());
         boolean tiered =
                 local.isOn() || tier.filter(sizes -> sizes.archivedBytes() > 0).isPresent();
@@ -117,6 +119,8 @@ public final class TopicPages {
                                 Sizes.format(config.maxMessageBytes()),
                                 "dedupe-window",
                                 Durations.format(Duration.ofMillis(config.dedupeWindowMs())),
+                                "backlog-limit",
+                                limit.isOn() ? limit.messages() : "",
                                 "disk-full-policy",
                                 diskFull),
                         TopicActions.AUDIT.button("topic", name));
@@ -175,6 +179,7 @@ public final class TopicPages {
                                 cluster.image().sites().hasStandby()
                                         ? count(config.standbyReplicas())
                                         : label("topic.noStandby"))
+                        .and("topic.backlogLimit", limit.isOn() ? count(limit.messages()) : label("unit.unlimited"))
                         .and("topic.flush", text(flush))
                         .and("topic.maxMessage", bytes(config.maxMessageBytes()))
                         .and("topic.dedupe", seconds(config.dedupeWindowMs() / 1_000.0))
