@@ -3,7 +3,7 @@
 const assert = require('node:assert/strict');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { format } = require('node:util');
-const { Producer, PushConsumer, SimpleConsumer } = require('rocketmq-client-nodejs');
+const { LitePushConsumerImpl, Producer, PushConsumer, SimpleConsumer } = require('rocketmq-client-nodejs');
 
 /** This client takes one address, so successive clients get successive nodes. */
 const NODES = process.env.RAFTMQ_GRPC_ENDPOINTS.split(';');
@@ -48,6 +48,10 @@ class Clients {
       subscriptions: new Map([[this.topic, '*']]),
       messageListener: { consume },
     });
+  }
+
+  lite(consume) {
+    return this.#start(LitePushConsumerImpl, { consumerGroup: this.topic, bindTopic: this.topic, messageListener: { consume } });
   }
 
   message(text, fields) {

@@ -6,7 +6,7 @@ const assert = require('node:assert/strict');
 const { randomBytes } = require('node:crypto');
 const { Writable } = require('node:stream');
 const { describe, it } = require('node:test');
-const { ConsumeResult, FilterExpression, LitePushConsumerImpl } = require('rocketmq-client-nodejs');
+const { ConsumeResult, ConsumeResultSuspend, FilterExpression, LitePushConsumerImpl } = require('rocketmq-client-nodejs');
 const { Code, FilterType, TransactionResolution } = require('rocketmq-client-nodejs/proto/apache/rocketmq/v2/definition_pb');
 const { Clients, INVISIBLE_MS, LONG_MS, assertBodies, bodies, receive, until } = require('./clients');
 
@@ -198,6 +198,32 @@ describe('rocketmq-client-nodejs', { concurrency: true }, () => {
     await deadLetters.ack(letter);
   });
 
+  it('suspends, retries and takes over a lite topic', async test => {
+    const clients = new Clients(test, 'lite');
+    const producer = await clients.producer();
+    // More suspensions than the group has attempts.
+    const results = [...Array(4).fill(ConsumeResultSuspend.of(50)), ConsumeResult.FAILURE];
+    const [first, second] = [[], []];
+    const old = await clients.lite(async message => {
+      first.push(`${message.liteTopic} ${message.body} ${message.deliveryAttempt}`);
+      return results.shift() ?? ConsumeResult.SUCCESS;
+    });
+    await old.subscribeLite('a');
+    for (const [liteTopic, text] of [['b', 'other'], ['a', 'one'], ['a', 'two']]) {
+      await producer.send(clients.message(text, { liteTopic }));
+    }
+    await until('the second message', () => first.includes('a two 1'));
+
+    const successor = await clients.lite(async message => {
+      second.push(message);
+      return ConsumeResult.SUCCESS;
+    });
+    await successor.subscribeLite('a');
+    await producer.send(clients.message('three', { liteTopic: 'a' }));
+    await until('the third message', () => bodies(second).includes('three'));
+    assert.deepEqual([...new Set(first)], ['a one 1', 'a one 2', 'a two 1']);
+  });
+
   it('reports what the node refuses', async test => {
     const clients = new Clients(test, 'refused');
     const producer = await clients.producer();
@@ -215,6 +241,6 @@ describe('rocketmq-client-nodejs', { concurrency: true }, () => {
 
     await assert.rejects(producer.send(clients.message('x', { tag: 'a|b' })), { code: Code.ILLEGAL_MESSAGE_TAG });
     await assert.rejects(producer.send(clients.message('x', { liteTopic: 'lite' })), { code: Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE });
-    await assert.rejects(lite.startup(), error => error.cause.code === Code.NOT_IMPLEMENTED);
+    await assert.rejects(lite.startup(), error => error.cause.code === Code.ILLEGAL_CONSUMER_GROUP);
   });
 });

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GrpcAccessTest {
     private static final GrpcRequests PAYROLL = new GrpcRequests("payroll", "clerks");
     private static final Set<String> NOT_IMPLEMENTED =
-            Set.of("PullMessage", "UpdateOffset", "GetOffset", "QueryOffset", "SyncLiteSubscription");
+            Set.of("PullMessage", "UpdateOffset", "GetOffset", "QueryOffset");
     private static final byte[] NOTHING = {};
 
     private static GuardedGateway gateway;

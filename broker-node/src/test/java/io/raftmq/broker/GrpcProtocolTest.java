@@ -136,7 +136,7 @@ class GrpcProtocolTest {
         }
         assertThat(probe.code("Telemetry", requests.settings(ClientType.CLIENT_TYPE_UNSPECIFIED)))
                 .isEqualTo(Code.UNRECOGNIZED_CLIENT_TYPE);
-        assertThat(probe.code("Telemetry", requests.settings(ClientType.LITE_PUSH_CONSUMER)))
+        assertThat(probe.code("Telemetry", requests.settings(ClientType.PULL_CONSUMER)))
                 .isEqualTo(Code.NOT_IMPLEMENTED);
         assertThat(probe.code("QueryRoute", requests.route().clearEndpoints().build()))
                 .isEqualTo(Code.ILLEGAL_ACCESS_POINT);

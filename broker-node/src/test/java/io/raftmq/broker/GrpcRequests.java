@@ -14,6 +14,7 @@ import io.raftmq.broker.gateway.grpc.proto.EndTransactionRequest;
 import io.raftmq.broker.gateway.grpc.proto.Endpoints;
 import io.raftmq.broker.gateway.grpc.proto.ForwardMessageToDeadLetterQueueRequest;
 import io.raftmq.broker.gateway.grpc.proto.HeartbeatRequest;
+import io.raftmq.broker.gateway.grpc.proto.LiteSubscriptionAction;
 import io.raftmq.broker.gateway.grpc.proto.Message;
 import io.raftmq.broker.gateway.grpc.proto.MessageQueue;
 import io.raftmq.broker.gateway.grpc.proto.QueryAssignmentRequest;
@@ -24,6 +25,7 @@ import io.raftmq.broker.gateway.grpc.proto.Resource;
 import io.raftmq.broker.gateway.grpc.proto.SendMessageRequest;
 import io.raftmq.broker.gateway.grpc.proto.Settings;
 import io.raftmq.broker.gateway.grpc.proto.Subscription;
+import io.raftmq.broker.gateway.grpc.proto.SyncLiteSubscriptionRequest;
 import io.raftmq.broker.gateway.grpc.proto.SystemProperties;
 import io.raftmq.broker.gateway.grpc.proto.TelemetryCommand;
 import io.raftmq.broker.gateway.grpc.proto.TransactionResolution;
@@ -102,6 +104,14 @@ record GrpcRequests(String topic, String group) {
                 .build();
     }
 
+    SyncLiteSubscriptionRequest.Builder sync(LiteSubscriptionAction action, String... liteTopics) {
+        return SyncLiteSubscriptionRequest.newBuilder()
+                .setAction(action)
+                .setTopic(named(topic))
+                .setGroup(named(group))
+                .addAllLiteTopicSet(Arrays.asList(liteTopics));
+    }
+
     TelemetryCommand settings(ClientType type) {
         return TelemetryCommand.newBuilder()
                 .setSettings(Settings.newBuilder()
@@ -136,6 +146,9 @@ record GrpcRequests(String topic, String group) {
                 Map.entry(
                         "EndTransaction", commit(new Handle(Handle.Kind.TRANSACTION, topicUid, 0, 1, 0).encode(topic))),
                 Map.entry("ReceiveMessage", receive().build()),
+                Map.entry(
+                        "SyncLiteSubscription",
+                        sync(LiteSubscriptionAction.PARTIAL_ADD, "a").build()),
                 Map.entry("AckMessage", ack(receipt)),
                 Map.entry("ChangeInvisibleDuration", change(receipt, 5_000)),
                 Map.entry("ForwardMessageToDeadLetterQueue", deadLetter(receipt)));

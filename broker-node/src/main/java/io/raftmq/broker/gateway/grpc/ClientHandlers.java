@@ -8,6 +8,8 @@ import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.codec.StatusException;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
 import io.raftmq.broker.gateway.grpc.consume.GroupMember;
+import io.raftmq.broker.gateway.grpc.consume.LiteAdmission;
+import io.raftmq.broker.gateway.grpc.consume.LiteSyncHandler;
 import io.raftmq.broker.gateway.grpc.proto.ClientType;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.HeartbeatRequest;
@@ -25,6 +27,7 @@ import io.raftmq.broker.gateway.grpc.session.DuplicateIds;
 import io.raftmq.broker.gateway.grpc.session.Methods;
 import io.raftmq.broker.gateway.grpc.session.RefusalReports;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
+import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.meta.model.GroupSettings;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +56,7 @@ final class ClientHandlers {
     /** Any call keeps a client alive. */
     private static CompletableFuture<StatusOnly> heartbeat(Rpc rpc, HeartbeatRequest request) {
         Client client = rpc.client();
+        LiteAdmission.noteType(client, request.getClientType());
         if (request.getClientType() == ClientType.PRODUCER && client.isPython()) {
             // After it has changed nodes, its settings take up to ten minutes.
             RoutedTopics.of(client).names().forEach(Publisher.of(client)::declare);
@@ -68,7 +72,9 @@ final class ClientHandlers {
         client.terminate();
         return member == null
                 ? CompletableFuture.completedFuture(Statuses.ONLY_OK)
-                : member.consumer().leave().thenApply(left -> Statuses.ONLY_OK);
+                : CompletableFuture.allOf(
+                                LiteSyncHandler.leave(member), member.consumer().leave())
+                        .thenApply(left -> Statuses.ONLY_OK);
     }
 
     private static CompletableFuture<?> telemetry(Rpc stream, TelemetryCommand command) {
@@ -78,11 +84,11 @@ final class ClientHandlers {
         Settings settings = command.getSettings();
         return switch (settings.getClientType()) {
             case PRODUCER -> producer(stream, settings);
-            case PUSH_CONSUMER, SIMPLE_CONSUMER ->
+            case PUSH_CONSUMER, SIMPLE_CONSUMER, LITE_PUSH_CONSUMER, LITE_SIMPLE_CONSUMER ->
                 CompletableFuture.completedFuture(settings)
                         .thenCompose(same -> consumer(stream, settings))
                         .whenComplete((done, thrown) -> report(stream.client(), settings, "", thrown));
-            case PULL_CONSUMER, LITE_PUSH_CONSUMER, LITE_SIMPLE_CONSUMER ->
+            case PULL_CONSUMER ->
                 throw new StatusException(
                         Code.NOT_IMPLEMENTED,
                         "RaftMQ does not serve a " + settings.getClientType() + "; use a push or simple consumer");
@@ -108,15 +114,21 @@ final class ClientHandlers {
     private static CompletableFuture<Void> consumer(Rpc stream, Settings settings) {
         Client client = stream.client();
         String group = client.names().group(settings.getSubscription().getGroup());
-        return client.requireGroup(group).thenCompose(allowed -> {
+        List<String> named = settings.getSubscription().getSubscriptionsList().stream()
+                .map(entry -> client.names().topic(entry.getTopic()))
+                .toList();
+        CompletableFuture<?> admitted = client.requireGroup(group)
+                .thenCompose(allowed -> LiteAdmission.checkSettings(client, settings.getClientType(), group, named));
+        return admitted.thenCompose(allowed -> {
             Map<String, String> filters = filters(client, settings);
+            if (named.isEmpty() && LiteAdmission.isLite(settings.getClientType())) {
+                filters.put(LiteAdmission.bindingOf(client.image(), group).topic(), FilterSyntax.ALL);
+            }
             GroupMember member = GroupMember.of(client, group);
-            List<String> named = settings.getSubscription().getSubscriptionsList().stream()
-                    .map(entry -> client.names().topic(entry.getTopic()))
-                    .toList();
+
             client.role(DuplicateIds.class, DuplicateIds::new).declared(group, settings);
             CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
-            var unused = member.declare(filters, settings.getClientType() == ClientType.PUSH_CONSUMER)
+            var unused = member.declare(filters, isPush(settings))
                     .handle((done, thrown) -> {
                         report(client, settings, "", thrown);
                         return member.consumer();
@@ -150,13 +162,18 @@ final class ClientHandlers {
                 LeaseConsumer.checkFilter(Sources.subscribed(client.image(), topic), filter);
                 filters.put(topic, filter);
             } catch (StatusException | CallFailedException invalid) {
-                if (--left == 0 && settings.getClientType() == ClientType.PUSH_CONSUMER) {
+                if (--left == 0 && isPush(settings)) {
                     throw invalid;
                 }
                 report(client, settings, topic, invalid);
             }
         }
         return filters;
+    }
+
+    private static boolean isPush(Settings settings) {
+        return settings.getClientType() == ClientType.PUSH_CONSUMER
+                || settings.getClientType() == ClientType.LITE_PUSH_CONSUMER;
     }
 
     private static void report(Client client, Settings settings, String topic, @Nullable Throwable thrown) {

@@ -2,13 +2,17 @@ package io.raftmq.broker.gateway.grpc;
 
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
+import io.raftmq.broker.gateway.grpc.proto.ClientType;
 import io.raftmq.broker.gateway.grpc.proto.CustomizedBackoff;
 import io.raftmq.broker.gateway.grpc.proto.ExponentialBackoff;
 import io.raftmq.broker.gateway.grpc.proto.Metric;
 import io.raftmq.broker.gateway.grpc.proto.RetryPolicy;
 import io.raftmq.broker.gateway.grpc.proto.Settings;
+import io.raftmq.broker.gateway.grpc.proto.Subscription;
 import io.raftmq.broker.gateway.grpc.proto.TelemetryCommand;
+import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.meta.model.GroupSettings;
+import io.raftmq.meta.model.LiteBinding;
 import io.raftmq.meta.model.RetryPolicy.Exponential;
 import io.raftmq.meta.model.RetryPolicy.Ladder;
 
@@ -39,7 +43,10 @@ final class ClientSettings {
 
     /** No consumer is told to be FIFO: the broker hands out one message of a message group at a time, and counts the attempts. */
     static TelemetryCommand ofConsumer(Settings asked, GroupSettings group) {
-        RetryPolicy.Builder retries = RetryPolicy.newBuilder().setMaxAttempts(group.maxAttempts());
+        // A lite push consumer would retry in its own process, beyond the consume timeout.
+        // With one attempt it reports each failure as a dead letter, which the gateway turns into a retry.
+        int attempts = asked.getClientType() == ClientType.LITE_PUSH_CONSUMER ? 1 : group.maxAttempts();
+        RetryPolicy.Builder retries = RetryPolicy.newBuilder().setMaxAttempts(attempts);
         if (group.retry() instanceof Exponential backoff) {
             retries.setExponentialBackoff(exponential(backoff.initialMs(), backoff.multiplier(), backoff.maxMs()));
         } else if (group.retry() instanceof Ladder ladder) {
@@ -47,9 +54,14 @@ final class ClientSettings {
                     .addAllNext(
                             ladder.delaysMs().stream().map(ProtoTimes::duration).toList()));
         }
+        Subscription.Builder subscription = asked.getSubscription().toBuilder();
+        LiteBinding lite = group.attributes().lite();
+        if (lite.isBound()) {
+            subscription.setLiteSubscriptionQuota(lite.quota()).setMaxLiteTopicSize(LiteTopics.MAX_NAME_CHARS);
+        }
         return command(asked.toBuilder()
                 .setBackoffPolicy(retries)
-                .setSubscription(asked.getSubscription().toBuilder()
+                .setSubscription(subscription
                         .setFifo(false)
                         .setReceiveBatchSize(RECEIVE_BATCH)
                         .setLongPollingTimeout(ProtoTimes.duration(LONG_POLL_MS))));

@@ -6,6 +6,8 @@ import io.raftmq.broker.gateway.common.Gateway;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.grpc.consume.ConsumeHandlers;
+import io.raftmq.broker.gateway.grpc.consume.LiteSyncHandler;
+import io.raftmq.broker.gateway.grpc.proto.SyncLiteSubscriptionRequest;
 import io.raftmq.broker.gateway.grpc.route.GrpcNodes;
 import io.raftmq.broker.gateway.grpc.route.RouteHandlers;
 import io.raftmq.broker.gateway.grpc.send.SendHandlers;
@@ -53,7 +55,10 @@ public final class GrpcGateway implements Gateway {
         for (String pull : List.of("PullMessage", "UpdateOffset", "GetOffset", "QueryOffset")) {
             methods.notImplemented(pull, "RaftMQ serves no gRPC pull consumers; use a push or simple consumer");
         }
-        methods.notImplemented("SyncLiteSubscription", "RaftMQ has no lite topics; use message groups");
+        methods.unary(
+                "SyncLiteSubscription",
+                SyncLiteSubscriptionRequest.parser(),
+                new LiteSyncHandler(context, peers)::handle);
         checks = new TransactionChecks(context, peers, due);
     }
 

@@ -80,6 +80,12 @@ final class Feed {
         hasKept |= keep;
         return start.request()
                 .setKeepUnmatched(keep)
+                .setLite(client.hasLiteTopics()
+                        && client.image()
+                                .storedSettingsOf(membership.group())
+                                .attributes()
+                                .lite()
+                                .isSelective())
                 .setGroup(membership.group())
                 .setTopicUid(source.topicUid())
                 .setPartition(source.partition())

@@ -36,6 +36,11 @@ public interface LeaseClient {
     /** A native long poll, which is dropped once it is no longer {@code wanted}. That is asked from other threads. */
     <T extends Message> CompletableFuture<Response<T>> poll(Request<T> request, BooleanSupplier wanted);
 
+    /** Whether its protocol can subscribe to lite topics. */
+    default boolean hasLiteTopics() {
+        return false;
+    }
+
     default MetadataImage image() {
         return node().api().image();
     }

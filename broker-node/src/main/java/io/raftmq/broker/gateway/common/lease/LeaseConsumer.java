@@ -5,6 +5,7 @@ import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.filter.SubscriptionCheck;
 import io.raftmq.broker.gateway.common.FanOut;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.Lease;
 import java.util.BitSet;
@@ -100,6 +101,16 @@ public final class LeaseConsumer {
         return membership
                 .declare(filters)
                 .thenCompose(subscribed -> FanOut.each(declared, client.loop(), Feed::startGroup));
+    }
+
+    /** Subscribes to all of a topic, and completes with the subscription version that its partitions expect. */
+    public CompletableFuture<Long> subscribe(String topic) {
+        return membership.require(Map.of(topic, FilterSyntax.ALL)).thenApply(subscribed -> versionFor(topic));
+    }
+
+    /** 0 unless the group subscribes to all of the topic. */
+    public long versionFor(String topic) {
+        return membership.version(topic, FilterSyntax.ALL);
     }
 
     /** The client is subscribing to a topic, and has not named its filter. Completes when the group keeps its messages. */

@@ -12,6 +12,7 @@ import io.raftmq.broker.gateway.grpc.proto.MessageType;
 import io.raftmq.broker.gateway.grpc.proto.Resource;
 import io.raftmq.broker.gateway.grpc.proto.SystemProperties;
 import io.raftmq.client.wire.BatchKind;
+import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.client.wire.MessageKeys;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.ids.MessageIds;
@@ -116,6 +117,9 @@ public final class DeliveredMessages {
         }
         if (system.hasPriority()) {
             message.removeUserProperties(RocketMqProperty.PRIORITY.key());
+        }
+        if (system.hasLiteTopic()) {
+            message.removeUserProperties(LiteTopics.PROPERTY);
         }
         return message.build();
     }

@@ -27,6 +27,7 @@ import io.raftmq.broker.gateway.grpc.session.Methods;
 import io.raftmq.broker.gateway.grpc.session.RefusalReports;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.record.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +64,7 @@ public final class ConsumeHandlers {
                             client.image().featureLevel());
                     return client.requireGroup(terms.group())
                             .thenCompose(allowed -> Topics.requireReceive(client, topic))
+                            .thenCompose(allowed -> LiteAdmission.checkReceive(client, group, topic))
                             .thenCompose(allowed ->
                                     new ReceiveCall(rpc, GroupMember.of(client, terms.group()), terms).run());
                 })
@@ -118,6 +120,7 @@ public final class ConsumeHandlers {
     /**
      * From a push consumer this reports a failure, and the group's policy sets the delay: some clients miscalculate it. From a simple
      * consumer it moves the end of the lease. The handle stays the same, and clients take it from the response even after an error.
+     * A lite consumer suspends the message instead.
      */
     private static CompletableFuture<ChangeInvisibleDurationResponse> changeInvisible(
             Rpc rpc, ChangeInvisibleDurationRequest request) {
@@ -125,6 +128,9 @@ public final class ConsumeHandlers {
         return member(rpc, request.getGroup())
                 .thenCompose(member -> {
                     Handle handle = Handle.receipt(request.getReceiptHandle(), member.group());
+                    if (request.getSuspend() && rpc.client().image().featureLevel() >= FeatureLevel.LITE) {
+                        return change(member, topic, handle, LeaseCalls.Kind.SUSPEND, suspendMs(request, handle));
+                    }
                     if (handle.kind() == Handle.Kind.PUSH_RECEIPT) {
                         return change(member, topic, handle, LeaseCalls.Kind.RETRY_BY_POLICY, 0);
                     }
@@ -144,15 +150,29 @@ public final class ConsumeHandlers {
                         .build());
     }
 
+    /** A push consumer would repeat a refused request for ever, so its time is limited instead. */
+    private static int suspendMs(ChangeInvisibleDurationRequest request, Handle handle) {
+        long ms = ProtoTimes.millis(request.getInvisibleDuration());
+        return ReceiveTerms.invisibleMs(
+                handle.kind() == Handle.Kind.PUSH_RECEIPT ? Math.min(ms, ReceiveTerms.MAX_INVISIBLE_MS) : ms, 0);
+    }
+
+    /** A lite push consumer is told that it has one attempt, and so reports every failure this way. */
     private static CompletableFuture<StatusOnly> deadLetter(Rpc rpc, ForwardMessageToDeadLetterQueueRequest request) {
         String topic = rpc.client().names().topic(request.getTopic());
         return member(rpc, request.getGroup())
-                .thenCompose(member -> change(
-                        member,
-                        topic,
-                        Handle.receipt(request.getReceiptHandle(), member.group()),
-                        LeaseCalls.Kind.DEAD_LETTER,
-                        0))
+                .thenCompose(member -> {
+                    Handle handle = Handle.receipt(request.getReceiptHandle(), member.group());
+                    boolean retry = handle.kind() == Handle.Kind.PUSH_RECEIPT
+                            && (!request.getLiteTopic().isEmpty()
+                                    || member.binding().isBound());
+                    return change(
+                            member,
+                            topic,
+                            handle,
+                            retry ? LeaseCalls.Kind.RETRY_BY_POLICY : LeaseCalls.Kind.DEAD_LETTER,
+                            0);
+                })
                 .thenApply(Statuses::only);
     }
 

@@ -8,6 +8,7 @@ import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.client.wire.proto.LeaseTerms;
 import io.raftmq.client.wire.proto.StartFrom;
+import io.raftmq.meta.model.LiteBinding;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.HashMap;
 import java.util.Map;
@@ -122,6 +123,10 @@ public final class GroupMember implements Client.Role {
             attempts.remove(queue);
             last.handBack.run();
         }
+    }
+
+    LiteBinding binding() {
+        return LiteAdmission.bindingOf(client.image(), group);
     }
 
     Client client() {

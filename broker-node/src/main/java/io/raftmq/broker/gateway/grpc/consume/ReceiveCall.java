@@ -4,6 +4,7 @@ import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.config.ChangedDefault;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.lease.Demand;
+import io.raftmq.broker.gateway.common.lease.LeaseCalls;
 import io.raftmq.broker.gateway.common.lease.LeaseConsumer;
 import io.raftmq.broker.gateway.common.lease.Leased;
 import io.raftmq.broker.gateway.common.lease.Receive;
@@ -15,11 +16,14 @@ import io.raftmq.broker.gateway.grpc.proto.StatusOnly;
 import io.raftmq.broker.gateway.grpc.session.Client;
 import io.raftmq.broker.gateway.grpc.session.Rpc;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.Lease;
+import io.raftmq.meta.model.LiteBinding;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** One ReceiveMessage call. Owned by the client's event loop. */
 record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
@@ -58,7 +62,9 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
 
     private CompletableFuture<Void> receive(int maxMessages, long pausedMs) {
         // A push consumer's threads would process the messages of a message group side by side.
+        // Suspending a lite message would void the receipts of those behind it.
         boolean onePerGroup = terms.isPush()
+                || member.binding().isBound()
                 || rpc.client().node().defaults().keepsFormer(ChangedDefault.MESSAGE_GROUP_BATCHES, terms.group());
         Demand demand = terms.demand(
                 member.filterFor(terms), maxMessages, onePerGroup, pausedMs, rpc.remainingMs(Long.MAX_VALUE));
@@ -104,8 +110,9 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
     /** If this fails, the leases run out, and a corrupt batch ends as dead letters. */
     private CompletableFuture<Delivery> encode(Leased leased) {
         String namespace = rpc.client().names().namespace();
-        Supplier<Delivery> encode = () ->
-                Delivery.of(terms, namespace, leased, rpc.client().server().strict());
+        LiteBinding lite = liteBinding(leased);
+        Supplier<Delivery> encode = () -> Delivery.of(
+                terms, namespace, leased, lite, rpc.client().server().strict());
         CompletableFuture<Delivery> encoded = leased.isSmall()
                 ? CompletableFuture.supplyAsync(encode, Runnable::run)
                 : rpc.client().server().workers().run(encode, rpc.client().loop());
@@ -114,6 +121,18 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
                 member.consumer().failSuspects(leased);
             }
         });
+    }
+
+    /** Null unless the messages are in lite topics. */
+    private @Nullable LiteBinding liteBinding(Leased leased) {
+        LiteBinding binding = member.binding();
+        boolean lite = binding.isSelective()
+                || rpc.client()
+                        .image()
+                        .topic(leased.source().topicUid())
+                        .filter(topic -> topic.config().attributes().isLite())
+                        .isPresent();
+        return lite ? binding : null;
     }
 
     private CompletableFuture<Void> deliverInTurn(Leased leased, Delivery delivery) {
@@ -143,6 +162,11 @@ record ReceiveCall(Rpc rpc, GroupMember member, ReceiveTerms terms) {
             leases.forEach(lease -> cache.delivered(lease.getCount()));
             consumer.hold(leased, delivery.lanes(), admission == Admission.DELIVER_FIRST, cache::released);
             member.delivered(terms, handBack);
+        }
+        for (AckRun message : delivery.unsubscribed()) {
+            // If this fails, the lease runs out and the message is withheld again.
+            var unused = consumer.settle(
+                    source, message.getFirstOffset(), message.getLeaseId(), LeaseCalls.Kind.DEAD_LETTER, 0);
         }
         rpc.onCancel(handBack);
         rpc.respond(delivery.frames());

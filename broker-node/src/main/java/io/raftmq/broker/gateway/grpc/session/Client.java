@@ -75,6 +75,11 @@ public final class Client implements LeaseClient {
         return id;
     }
 
+    @Override
+    public boolean hasLiteTopics() {
+        return true;
+    }
+
     public ClientNames names() {
         return names;
     }

@@ -169,13 +169,13 @@ public final class Fixture implements AutoCloseable {
         }
     }
 
-    private ClientConfiguration configuration() {
+    ClientConfiguration configuration() {
         return ClientSettings.grpc(String.join(";", broker().values("grpc")))
                 .enableSsl(tls)
                 .build();
     }
 
-    private <C extends AutoCloseable> C keep(C client) {
+    <C extends AutoCloseable> C keep(C client) {
         clients.push(client);
         return client;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.client.GroupSettings;
+import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.rocketmq.Broker;
@@ -73,6 +74,11 @@ class NodeJsClientTest {
                 GroupSettings.unchanged().withMaxAttempts(3).withRetry(RetryPolicy.fixed(Duration.ofMillis(200)));
         admin().alterGroup("nodejs_fifo", quickRetries);
         admin().alterGroup("nodejs_dead", quickRetries);
+        admin().createTopic("nodejs_lite", 2, TopicSettings.defaults().withReplicationFactor(1));
+        admin().setLiteTopics("nodejs_lite", true);
+        admin().alterGroup("nodejs_lite", quickRetries);
+        admin().alterLiteSettings(
+                        "nodejs_lite", LiteGroupSettings.boundTo("nodejs_lite").withExclusive(true));
 
         String output = node(
                 Map.of(
