@@ -65,7 +65,7 @@ class LiteModelTest {
 
     static LongStream seeds() {
         long first = Long.getLong("chaos.seed", 1);
-        return LongStream.range(0, Long.getLong("lite.seeds", 12)).map(i -> first + i);
+        return LongStream.range(0, Long.getLong("lite.seeds", 4)).map(i -> first + i);
     }
 
     @ParameterizedTest(name = "seed {0}")

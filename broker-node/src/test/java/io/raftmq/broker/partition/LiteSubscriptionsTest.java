@@ -16,6 +16,9 @@ import io.raftmq.broker.partition.result.Received;
 import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.KeyHash;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.client.wire.proto.ReceiveRequest;
+import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.client.wire.proto.SyncLiteRequest;
 import io.raftmq.client.wire.proto.SyncLiteResponse;
 import io.raftmq.meta.model.LiteBinding;
@@ -25,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -143,6 +147,31 @@ class LiteSubscriptionsTest {
         apply(start.apply(sync("one", ADD, "a")));
         assertThat(drain("one")).isEmpty();
         return offsets;
+    }
+
+    @Test
+    void anAckFromBeforeARewindIsRefusedAlsoBelowTheGroupsCursor() {
+        send("a");
+        p.committed(p.leader.decideResetOffset(
+                ResetOffsetRequest.newBuilder().setGroup(GROUP).setOffset(1).build(), GroupMode.SHARED, 0, p.now));
+        apply(sync("one", ADD, "a").setEarliest(true));
+        long lease = receive("one").leases().get(0).leaseId();
+        apply(sync("two", ADD, "a").setEarliest(true));
+        assertThat(p.ack(0, 1, lease)).isEqualTo(ErrorCode.LEASE_EXPIRED.id());
+        assertThat(drain("two")).containsExactly(0L);
+    }
+
+    @Test
+    void aNewLeaderFindsTheReadyLiteTopicsInSteps() {
+        String[] names = IntStream.range(0, 1_500).mapToObj(i -> "s" + i).toArray(String[]::new);
+        send(names);
+        apply(sync("one", ADD, names));
+        p.leaderChange();
+        ReceiveRequest idle = LiteRequests.receive("two", 1, 1).build();
+        receive("two");
+        assertThat(p.leader.nextVisibleAt(idle)).isEqualTo(p.now + 1);
+        assertThat(drain("one")).hasSize(names.length);
+        assertThat(p.leader.nextVisibleAt(idle)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

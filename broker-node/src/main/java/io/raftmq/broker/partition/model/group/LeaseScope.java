@@ -40,7 +40,8 @@ public record LeaseScope(List<Run> held, List<OffsetRange> lost, boolean foreign
         List<Run> held = new ArrayList<>();
         List<OffsetRange> lost = new ArrayList<>();
         boolean foreign = false;
-        long unseen = Math.max(range.first(), group.cursor());
+        // A lite topic may have been moved back below the cursor.
+        long unseen = group.isLite() ? range.first() : Math.max(range.first(), group.cursor());
         for (Run part : group.outstanding().within(range.first(), range.end())) {
             if (part.leaseId() == leaseId) {
                 held.add(part);
