@@ -70,6 +70,24 @@ class CommandLineTest {
     }
 
     @Test
+    void timersAreReplacedAndCancelledByKey() {
+        cli(0, "topic create timeouts --partitions 2");
+        for (int i = 0; i < 2; i++) {
+            cli(0, "produce timeouts x --delay 1h --timer-key order-17");
+            cli(0, "produce timeouts x --delay 1h --key order-18 --partition " + i);
+        }
+        assertThat(cli(2, "produce timeouts x y --delay 1h --timer-key k")).contains("nothing was sent");
+        assertThat(cli(2, "produce timeouts x --timer-key k")).contains("timer key");
+        for (String words : new String[] {"", " -t timeouts", " -k order-17", " 1f3a-2-h17 -t timeouts -k order-17"}) {
+            assertThat(cli(2, "timer cancel" + words)).contains("both --topic and --key");
+        }
+        assertThat(cli(0, "timer cancel --topic timeouts --key order-17")).isEqualTo("cancelled=1\n");
+        assertThat(cli(1, "timer cancel --topic timeouts --key order-17")).contains("no timer with that key");
+        assertThat(cli(0, "timer cancel -t timeouts -k order-18 --json")).contains("{\"cancelled\":2}");
+        assertThat(cli(0, "timer list timeouts --json").strip()).isEqualTo("[]");
+    }
+
+    @Test
     void messagesAreSentWithMetadataAndReadSelectively() {
         cli(0, "topic create orders --partitions 1");
         String first = "produce orders a -k k1 -H price=5 --tag paid --unique-id u1 --dedupe-key d1 --print-ids";

@@ -463,6 +463,17 @@ class ConsoleTest {
     }
 
     @Test
+    void aTimerIsReplacedAndCancelledByItsKey() throws Exception {
+        admin.createTopic("keyed", 1, TopicSettings.defaults());
+        for (String delay : List.of("1h", "2h")) {
+            act("message-send", "topic", "keyed", "body", "x", "delay", delay, "timer-key", "order-17");
+        }
+        awaitPage("/waiting?topic=keyed", "timer-cancel-key");
+        assertThat(act("timer-cancel-key", "topic", "keyed", "key", "order-17")).contains("Timers cancelled: 1");
+        assertThat(admin.timers(new TopicPartition("keyed", 0), null, 1)).isEmpty();
+    }
+
+    @Test
     void timersAreCancelledAndTransactionsDecided() throws Exception {
         admin.createTopic("later", 1, TopicSettings.defaults());
         String timer = attribute(

@@ -211,6 +211,16 @@ class RestApiTest {
         assertThat(paged("/topics/stored/timers?partition=0", "id")).containsExactly(ids.get(3));
         assertThat(ok("GET /topics/stored/audit").text("/lost")).isEqualTo("0");
 
+        String keyed = "{'body': 'x', 'delay': '1h', 'timerKey': 'a/b é'}";
+        String replaced = ok("POST /topics/stored/messages", keyed).text("/id");
+        String pending = ok("POST /topics/stored/messages", keyed).text("/id");
+        assertThat(paged("/topics/stored/timers", "id")).contains(pending).doesNotContain(replaced);
+        for (String count : List.of("1", "0")) {
+            assertThat(ok("DELETE /topics/stored/timers?key=a%2Fb%20%C3%A9").text("/cancelled"))
+                    .isEqualTo(count);
+        }
+        assertThat(paged("/topics/stored/timers", "id")).containsExactly(ids.get(3), ids.get(4));
+
         String once = "{'body': 'x', 'dedupeKey': 'once'}";
         assertThat(ok("POST /topics/stored/messages", once).text("/duplicate")).isEqualTo("false");
         assertThat(ok("POST /topics/stored/messages", once).text("/duplicate")).isEqualTo("true");

@@ -36,7 +36,8 @@ final class RestContract {
             "describeUser",
             "listAuditLog");
 
-    private static final Set<String> FOR_SENDERS = Set.of("send", "sendRaw", "sendBatch", "cancelTimer");
+    private static final Set<String> FOR_SENDERS =
+            Set.of("send", "sendRaw", "sendBatch", "cancelTimer", "cancelTimers");
 
     private final RestClient api;
     private final Map<String, String> samples;

@@ -124,6 +124,12 @@ final class ProduceCommand implements Callable<Integer> {
             description = "Dedupe key of a single message; a repeat within the topic's dedupe window is not stored")
     private @Nullable String dedupeKey;
 
+    @Option(
+            names = "--timer-key",
+            paramLabel = "KEY",
+            description = "Timer key of a single delayed message, which replaces the topic's pending one with that key")
+    private @Nullable String timerKey;
+
     @Option(names = "--tag", description = "Tag for every message")
     private @Nullable String tag;
 
@@ -206,9 +212,9 @@ final class ProduceCommand implements Callable<Integer> {
         if (hasBodies && (file != null || whole)) {
             throw new IllegalArgumentException("give either message bodies or a file, not both");
         }
-        if (fromJson && (hasBodies || whole || uniqueId != null || dedupeKey != null)) {
+        if (fromJson && (hasBodies || whole || uniqueId != null || dedupeKey != null || timerKey != null)) {
             throw new IllegalArgumentException(
-                    "--from-json cannot be used with message bodies, --whole, --unique-id or --dedupe-key");
+                    "--from-json cannot be used with message bodies, --whole, --unique-id, --dedupe-key or --timer-key");
         }
         if (keepPartition && (!fromJson || partition != -1 || partitionKey != null)) {
             throw new IllegalArgumentException(
@@ -248,14 +254,14 @@ final class ProduceCommand implements Callable<Integer> {
         } else {
             input = whole ? ProduceInput.whole(in, text) : ProduceInput.lines(in, text, root::warn);
         }
-        if (uniqueId == null && dedupeKey == null) {
+        if (uniqueId == null && dedupeKey == null && timerKey == null) {
             return input;
         }
-        // Under one dedupe key, all messages but the first would be dropped.
+        // Under one dedupe key or timer key, all messages but one would be dropped.
         byte[] only = input.next();
         if (only != null && input.next() != null) {
             throw new IllegalArgumentException(
-                    "--unique-id and --dedupe-key identify one message, but the input has several; nothing was sent");
+                    "--unique-id, --dedupe-key and --timer-key identify one message, but the input has several; nothing was sent");
         }
         return ProduceInput.of(only == null ? List.of() : List.of(only));
     }
@@ -296,6 +302,7 @@ final class ProduceCommand implements Callable<Integer> {
         Optional.ofNullable(priority).ifPresent(message::priority);
         keys.forEach(message::key);
         properties.forEach(message::property);
+        Optional.ofNullable(timerKey).ifPresent(message::timerKey);
         if (dedupeKey != null) {
             message.dedupeKey(dedupeKey);
         }

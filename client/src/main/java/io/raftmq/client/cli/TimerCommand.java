@@ -24,7 +24,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "timer",
         description = "Lists and cancels pending delayed messages.",
-        footer = {"", "Examples:", "  raftmq timer list orders", "  raftmq timer cancel 1f3a-2-h17"})
+        footer = {
+            "",
+            "Examples:",
+            "  raftmq timer list orders",
+            "  raftmq timer cancel 1f3a-2-h17",
+            "  raftmq timer cancel --topic orders --key order-17"
+        })
 final class TimerCommand {
 
     private final RootCommand root;
@@ -60,16 +66,44 @@ final class TimerCommand {
     }
 
     @Command(
-            description = "Cancels a delayed message by the id in its send receipt. Exits with status 1 if it is not"
-                    + " found.")
-    int cancel(@Parameters(paramLabel = "ID", description = "Message id") String id) {
+            description =
+                    "Cancels a delayed message by the id in its send receipt, or a topic's delayed messages by key."
+                            + " Exits with status 1 if none is found.")
+    int cancel(
+            @Parameters(paramLabel = "ID", arity = "0..1", description = "Message id") @Nullable String id,
+            @Option(
+                            names = {"-t", "--topic"},
+                            paramLabel = "TOPIC",
+                            description = "Topic name, for --key")
+                    @Nullable
+                    String topic,
+            @Option(
+                            names = {"-k", "--key"},
+                            paramLabel = "KEY",
+                            description = "Timer key or message key")
+                    @Nullable
+                    String key) {
+        if (id == null && topic != null && key != null) {
+            return cancelByKey(topic, key);
+        }
+        if (id == null || topic != null || key != null) {
+            throw new IllegalArgumentException("give either a message id, or both --topic and --key");
+        }
         return root.show(admin -> {
-            MessageOps.cancelTimer(
-                    admin,
-                    MessageId.parse(id),
-                    why -> new RaftMqException(FailureCode.INVALID_ARGUMENT, false, false, why));
+            MessageOps.cancelTimer(admin, MessageId.parse(id), TimerCommand::notFound);
             return Shown.of("cancelled " + id, ResultJson.CANCELLED.json(id));
         });
+    }
+
+    private int cancelByKey(String topic, String key) {
+        return root.show(admin -> {
+            long count = MessageOps.cancelTimers(admin, topic, key, TimerCommand::notFound);
+            return Shown.of("cancelled=" + count, ResultJson.CANCELLED_COUNT.json(count));
+        });
+    }
+
+    private static RaftMqException notFound(String why) {
+        return new RaftMqException(FailureCode.INVALID_ARGUMENT, false, false, why);
     }
 
     private static List<TopicPartition> partitions(Admin admin, String topic, @Nullable Integer only) {

@@ -104,6 +104,17 @@ public final class MessageOps {
         }
     }
 
+    /** Returns how many were cancelled. Fails like {@link #cancelTimer} if there is none. */
+    public static long cancelTimers(
+            Admin admin, String topic, String key, Function<String, RuntimeException> notFound) {
+        long count = admin.cancelTimers(topic, key);
+        if (count == 0) {
+            throw notFound.apply("topic " + topic
+                    + " has no timer with that key: it was already delivered or cancelled, or never existed");
+        }
+        return count;
+    }
+
     /** As {@link Admin#find}, but adds the failures of the first ten damaged archived objects to {@code skipped}. */
     public static Stream<MessageView> find(Admin admin, MessageQuery query, List<RaftMqException> skipped) {
         if (!(admin instanceof ClusterAdmin cluster)) {

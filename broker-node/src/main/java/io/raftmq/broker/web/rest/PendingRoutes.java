@@ -34,6 +34,13 @@ final class PendingRoutes {
                     MessageOps.cancelTimer(in.admin(), in.id(), HttpError::notFound);
                     return in.id();
                 });
+        api.change(
+                        "cancelTimers",
+                        "DELETE",
+                        "/topics/{topic}/timers",
+                        "Cancels the pending delayed messages with a key, and returns their number, which may be 0")
+                .with("!key", "Their timer key or message key")
+                .returns(ResultJson.CANCELLED_COUNT, in -> in.admin().cancelTimers(in.topic(), in.required("key")));
         api.observe(
                         "listTransactions",
                         "/topics/{topic}/transactions",

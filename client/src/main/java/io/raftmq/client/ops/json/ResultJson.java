@@ -12,6 +12,7 @@ public final class ResultJson {
     public static final Shape<Number> DELETED_COUNT = Shape.of("deleted", INT);
     public static final Shape<Number> RESENT = Shape.of("resent", INT);
     public static final Shape<Object> CANCELLED = Shape.of("cancelled", TEXT);
+    public static final Shape<Number> CANCELLED_COUNT = Shape.of("cancelled", INT);
     public static final Shape<Boolean> OFFERED = Shape.of("offered", BOOL);
     public static final Shape<Number> UNDRAINED = Shape.of("node", INT);
     public static final Shape<Number> REMOVED = Shape.of("removed", INT);

@@ -36,6 +36,7 @@ public final class MessageActions {
                     Field.line("key", "col.key", ""),
                     Field.line("message-group", "col.messageGroup", ""),
                     Field.line("delay", "field.delay", "30s"),
+                    Field.line("timer-key", "field.timerKey", ""),
                     Field.line("partition", "col.partition", ""),
                     Field.line("properties", "field.properties", "region=eu")
                             .as(Field.Input.LINES)
@@ -67,6 +68,18 @@ public final class MessageActions {
             .irreversible()
             .forGrantees();
 
+    static final Action CANCEL_BY_KEY = new Action(
+                    "timer-cancel-key",
+                    "action.cancelTimers",
+                    "action.cancelTimersHelp",
+                    "timer cancel",
+                    MessageActions::cancelByKey)
+            .with(
+                    Field.line("topic", "col.topic", "").mandatory(),
+                    Field.line("key", "col.key", "order-17").mandatory())
+            .irreversible()
+            .forGrantees();
+
     static final Action COMMIT = new Action(
                     "transaction-commit",
                     "action.commit",
@@ -87,7 +100,7 @@ public final class MessageActions {
     private MessageActions() {}
 
     public static void addTo(Site site) {
-        site.actions(SEND, REDELIVER, CANCEL_TIMER, COMMIT, ROLLBACK);
+        site.actions(SEND, REDELIVER, CANCEL_TIMER, CANCEL_BY_KEY, COMMIT, ROLLBACK);
     }
 
     private static Outcome send(WebRequest request, Params form) throws Exception {
@@ -97,6 +110,7 @@ public final class MessageActions {
                 .messageGroup(form.optional("message-group").orElse(null));
         form.optional("key").ifPresent(message::key);
         form.optional("delay", Durations::parse).ifPresent(message::delay);
+        form.optional("timer-key").ifPresent(message::timerKey);
         Optional.ofNullable(Inputs.integer(form, "partition")).ifPresent(message::partition);
         properties(form).forEach(property -> {
             int equals = property.indexOf('=');
@@ -112,6 +126,14 @@ public final class MessageActions {
 
     private static Stream<String> properties(Params form) {
         return form.text("properties", "").lines().filter(line -> !line.isBlank());
+    }
+
+    private static Outcome cancelByKey(WebRequest request, Params form) {
+        String topic = form.text("topic");
+        long count = MessageOps.cancelTimers(request.admin(), topic, form.text("key"), HttpError::notFound);
+        return new Outcome(
+                label("done.cancelledTimers", count),
+                request.may(Need.OBSERVE) ? Links.with("/waiting", "topic", topic) : "/messages");
     }
 
     private static Outcome decide(WebRequest request, Params form, TransactionDecision decision) {

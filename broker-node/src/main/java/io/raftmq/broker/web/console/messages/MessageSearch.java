@@ -61,7 +61,7 @@ public final class MessageSearch {
                 ? site.snapshot().topics().stream().map(TopicStats::name).toList()
                 : request.admin().listTopics();
         Page page = new Page(Section.MESSAGES, "messages.about")
-                .offer(MessageActions.SEND.button("topic", topic))
+                .offer(MessageActions.SEND.button("topic", topic), MessageActions.CANCEL_BY_KEY.button("topic", topic))
                 .add(new Block.Search(
                         "search",
                         List.of(

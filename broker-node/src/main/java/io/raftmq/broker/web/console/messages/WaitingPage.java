@@ -57,6 +57,7 @@ public final class WaitingPage {
         int only = request.query().integer("partition", 0, 9_999, -1);
         TopicStats topic = cluster.topic(name).orElseThrow(() -> HttpError.notFound("there is no topic " + name));
         Page page = new Page(Section.WAITING, text(name))
+                .offer(MessageActions.CANCEL_BY_KEY.button("topic", name))
                 .add(Block.Facts.tiles()
                         .and("col.timers", count(topic.pendingTimers()))
                         .and("col.transactions", count(topic.openTransactions())));

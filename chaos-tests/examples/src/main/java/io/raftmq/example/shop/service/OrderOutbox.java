@@ -1,5 +1,6 @@
 package io.raftmq.example.shop.service;
 
+import io.raftmq.client.Admin;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.example.shop.model.Charge;
@@ -19,9 +20,11 @@ import io.raftmq.example.shop.service.Orders.Order;
  */
 final class OrderOutbox implements AutoCloseable {
     private final Producer producer;
+    private final Admin admin;
 
-    OrderOutbox(Producer producer) {
+    OrderOutbox(Producer producer, Admin admin) {
         this.producer = producer;
+        this.admin = admin;
     }
 
     /** One message group an order: stock hears of it in the order in which it was said. */
@@ -34,11 +37,17 @@ final class OrderOutbox implements AutoCloseable {
                 .body(Json.write(what)));
     }
 
-    /** A timed message has no dedupe key; a second reminder finds the order paid or closed. */
+    /** A repeat replaces the pending deadline, because it has the same timer key. */
     void remindOfDeadline(Order order) {
         send(about(ShopTopics.DEADLINES, order.id())
                 .delay(Plan.TIME_TO_PAY)
+                .timerKey(order.id())
                 .body(Json.write(new Deadline(order.id()))));
+    }
+
+    /** A deadline that has already fired finds the order paid. */
+    void cancelDeadline(Order order) {
+        admin.cancelTimers(ShopTopics.DEADLINES, order.id());
     }
 
     /** Long after the time to pay nobody asks the customer any more: the message goes nowhere then. */

@@ -32,7 +32,7 @@ final class OrderService implements ShopService {
     OrderService(RaftMqClient client, Path book, Plan plan) {
         this.plan = plan;
         orders = new Orders(book);
-        outbox = new OrderOutbox(client.producer());
+        outbox = new OrderOutbox(client.producer(), client.admin());
         consumers = List.of(
                 client.pushConsumer(
                         Consumers.of(ShopGroups.ORDER)
@@ -97,6 +97,7 @@ final class OrderService implements ShopService {
         Order order = orders.pay(payment.order());
         if (order.is(What.PAID)) {
             outbox.ship(order);
+            outbox.cancelDeadline(order);
         } else {
             outbox.refund(order, payment.cents());
         }
