@@ -15,6 +15,7 @@ import io.raftmq.client.CurrentMessage;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.GroupLedger;
+import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageView;
@@ -104,6 +105,19 @@ class ConsoleTest {
     static void stop() {
         client.close();
         node.close();
+    }
+
+    @Test
+    void aGroupIsBoundOnThePageOfItsParentTopic() throws Exception {
+        act("topic-create", "topic", "chats", "partitions", 1, "lite", true);
+        awaitPage("/topics/chats", "group-bind");
+        act("group-bind", "group", "chatters", "lite-bind-topic", "chats", "lite-exclusive", true, "lite-quota", 7);
+
+        assertThat(admin.liteSettings("chatters"))
+                .contains(new LiteGroupSettings("chats", false, true, false, false, 7));
+        awaitPage("/groups/chatters", "Exclusive subscriptions");
+        admin.deleteGroup("chatters");
+        admin.deleteTopic("chats");
     }
 
     @Test

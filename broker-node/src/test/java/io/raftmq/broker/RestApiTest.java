@@ -131,6 +131,24 @@ class RestApiTest {
     }
 
     @Test
+    void liteTopicsAreSetUpAndSentTo() throws Exception {
+        topic("chats", 1);
+        ok("PATCH /topics/chats", "{'lite': true}");
+        assertThat(ok("GET /topics/chats").text("/lite")).isEqualTo("true");
+        ok("PATCH /groups/chatters", "{'liteBindTopic': 'chats', 'liteResetOnUnsubscribe': true}");
+        assertThat(ok("GET /groups/chatters").text("/lite/resetOnUnsubscribe")).isEqualTo("true");
+        refused(400, "canary", "PATCH /groups/chatters", "{'canaryProperty': 'env'}");
+
+        refused(400, "must name one", "POST /topics/chats/messages", "{'body': 'x'}");
+        refused(400, "1 to 64", "POST /topics/chats/messages", "{'body': 'x', 'liteTopic': 'a b'}");
+        ok("POST /topics/chats/messages", "{'body': 'x', 'liteTopic': 'a'}");
+        ok("PATCH /topics/chats", "{'lite': false}");
+        ok("POST /topics/chats/messages", "{'body': 'x'}");
+        cluster.admin().deleteGroup("chatters");
+        cluster.admin().deleteTopic("chats");
+    }
+
+    @Test
     void theDocumentListsExactlyTheRoutes() {
         assertThat(cluster.node.router().routes().stream()
                         .filter(route -> route.pattern().startsWith("/api/v1/")

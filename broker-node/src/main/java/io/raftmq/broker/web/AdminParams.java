@@ -5,12 +5,14 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.FlushMode;
 import io.raftmq.client.GroupSettings;
+import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.Quota;
 import io.raftmq.client.TopicPermission;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.ops.GroupOps;
 import io.raftmq.client.ops.QuotaOps;
 import io.raftmq.client.ops.Syntax;
+import io.raftmq.client.ops.TopicOps;
 import io.raftmq.client.ops.Warned;
 import io.raftmq.client.wire.text.Durations;
 import java.time.Duration;
@@ -36,8 +38,8 @@ public record AdminParams(Params params, UnaryOperator<String> naming) {
         return topicSettings(replicas, Durations::parse);
     }
 
-    public @Nullable Long backlogLimit() {
-        return value("backlogLimit", Syntax::backlogLimit);
+    public TopicOps.Extras topicExtras() {
+        return new TopicOps.Extras(value("backlogLimit", Syntax::backlogLimit), flag("lite"));
     }
 
     public TopicSettings topicChange() {
@@ -54,7 +56,7 @@ public record AdminParams(Params params, UnaryOperator<String> naming) {
                 value("dedupeWindow", Durations::parse),
                 choice("diskFullPolicy", DiskFullPolicy.class),
                 choice("permission", TopicPermission.class),
-                value("dedupeRetries", given -> params.flag(naming.apply("dedupeRetries"))),
+                flag("dedupeRetries"),
                 value("localRetention", Syntax::localRetention),
                 value("localRetentionBytes", Syntax::retentionBytes),
                 value(
@@ -75,7 +77,8 @@ public record AdminParams(Params params, UnaryOperator<String> naming) {
     }
 
     public Warned<GroupSettings> alterGroup(Admin admin, String group) {
-        return GroupOps.alter(admin, group, groupSettings(), value("canaryProperty", Function.identity()));
+        return GroupOps.alter(
+                admin, group, groupSettings(), value("canaryProperty", Function.identity()), liteSettings());
     }
 
     public Warned<Quota> setQuota(Admin admin, Quota.Kind kind, String name) {
@@ -109,6 +112,20 @@ public record AdminParams(Params params, UnaryOperator<String> naming) {
 
     public @Nullable Integer positive(String name) {
         return value(name, given -> params.integer(naming.apply(name), 1, Integer.MAX_VALUE));
+    }
+
+    private LiteGroupSettings liteSettings() {
+        return new LiteGroupSettings(
+                value("liteBindTopic", Function.identity()),
+                flag("liteWildcard"),
+                flag("liteExclusive"),
+                flag("liteResetOnTakeover"),
+                flag("liteResetOnUnsubscribe"),
+                positive("liteQuota"));
+    }
+
+    private @Nullable Boolean flag(String name) {
+        return value(name, given -> params.flag(naming.apply(name)));
     }
 
     private long rate(String name) {

@@ -6,6 +6,7 @@ import io.raftmq.client.CurrentMessage;
 import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
+import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicSettings;
@@ -102,6 +103,7 @@ final class Descriptions {
                         : ", disk-full policy " + settings.diskFullPolicy())
                 + (inherited == null ? "" : ", disk-full policy " + inherited + " (inherited)")
                 + (settings.dedupeRetries() == null ? "" : ", dedupe retries")
+                + (described.lite() ? ", lite topics" : "")
                 + (described.backlogLimit() < 0 ? "" : ", backlog limit " + described.backlogLimit())
                 + (settings.permission() == null ? "" : ", permission " + settings.permission()) + "\n"
                 + partitions(List.of(topic)).text();
@@ -141,7 +143,7 @@ final class Descriptions {
                 + ", members " + group.members()
                 + ", lag " + report.lag() + (filtered > 0 ? ", dropped by the filter " + filtered : "") + "\nsettings: "
                 + (group.classic() ? classicText(group.settings()) : text(group.settings()))
-                + text(report.canaries())
+                + liteText(report.lite()) + text(report.canaries())
                 + report.refusals().stream()
                         .map(refusal -> "\n" + GroupReport.text(refusal))
                         .collect(Collectors.joining())
@@ -163,6 +165,21 @@ final class Descriptions {
                                                 ? "has just left"
                                                 : "members " + canary.members())))
                         .collect(Collectors.joining());
+    }
+
+    /** Continues a line of settings. */
+    static String liteText(@Nullable LiteGroupSettings lite) {
+        if (lite == null) {
+            return "";
+        }
+        if (Boolean.TRUE.equals(lite.wildcard())) {
+            return ", all lite topics of " + lite.bindTopic();
+        }
+        return ", lite topics of " + lite.bindTopic()
+                + (Boolean.TRUE.equals(lite.exclusive()) ? " (exclusive" : " (shared")
+                + (Boolean.TRUE.equals(lite.resetOnTakeover()) ? ", reset on takeover" : "")
+                + (Boolean.TRUE.equals(lite.resetOnUnsubscribe()) ? ", reset on unsubscribe" : "") + ", quota "
+                + lite.quota() + ")";
     }
 
     static String mode(GroupDescription group) {

@@ -4,6 +4,7 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupSettings;
+import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.OffsetMove;
 import io.raftmq.client.RaftMqClient;
@@ -138,7 +139,12 @@ final class GroupCommand {
         try (RaftMqClient client = root.connect()) {
             Supplier<Loss> loss = () -> Losses.ofAlteringGroup(client.admin(), group, change);
             if (options.allowsChange(root, loss, "Shorten the dead letter retention of " + group + "?")) {
-                root.print(change(client.admin(), group, change, GroupSettingsOptions.canaryProperty(settings)));
+                root.print(change(
+                        client.admin(),
+                        group,
+                        change,
+                        GroupSettingsOptions.canaryProperty(settings),
+                        GroupSettingsOptions.lite(settings)));
             }
         }
         return ExitCodes.OK;
@@ -155,14 +161,16 @@ final class GroupCommand {
     }
 
     private int change(String group, GroupSettings change) {
-        return root.show(admin -> change(admin, group, change, null));
+        return root.show(admin -> change(admin, group, change, null, LiteGroupSettings.unchanged()));
     }
 
-    private Shown change(Admin admin, String group, GroupSettings change, @Nullable String canaryProperty) {
+    private Shown change(
+            Admin admin, String group, GroupSettings change, @Nullable String canaryProperty, LiteGroupSettings lite) {
         Optional<GroupDescription> before = admin.describeGroup(group);
-        Warned<GroupSettings> altered = GroupOps.alter(admin, group, change, canaryProperty);
+        Warned<GroupSettings> altered = GroupOps.alter(admin, group, change, canaryProperty, lite);
+        boolean changesLite = !lite.equals(LiteGroupSettings.unchanged());
         GroupSettings now = root.warnOf(altered);
-        if (change.equals(GroupSettings.unchanged()) && canaryProperty == null) {
+        if (change.equals(GroupSettings.unchanged()) && canaryProperty == null && !changesLite) {
             root.warn(Warned.NOTHING_GIVEN);
         }
         before.ifPresent(known -> warnOfNoEffect(known, change));
@@ -171,6 +179,7 @@ final class GroupCommand {
         boolean brief = classic
                 && (change.paused() != null || (canaryProperty != null && change.equals(GroupSettings.unchanged())));
         String text = (brief ? Descriptions.classicText(now) : Descriptions.text(now))
+                + (changesLite ? Descriptions.liteText(admin.liteSettings(group).orElse(null)) : "")
                 + (canaryProperty == null
                         ? ""
                         : ", canary property " + (canaryProperty.isEmpty() ? "none" : canaryProperty));

@@ -3,6 +3,7 @@ package io.raftmq.client.cli;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.GroupSettings.ExpiredTo;
 import io.raftmq.client.GroupSettings.WhenExhausted;
+import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.cli.support.Units;
 import java.time.Duration;
@@ -58,6 +59,62 @@ final class GroupSettingsOptions {
             description = "Message property that marks canaries, or 'none' (the default). A member whose SQL filter"
                     + " requires a value of it gets those messages instead of the other members")
     private @Nullable String canaryProperty;
+
+    @Option(
+            names = "--lite-bind-topic",
+            paramLabel = "TOPIC",
+            description = "The parent topic of the group's lite consumers; set it before the first one starts")
+    private @Nullable String liteBindTopic;
+
+    @Option(
+            names = "--lite-wildcard",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description = "The group gets all lite topics, without subscribing")
+    private @Nullable Boolean liteWildcard;
+
+    @Option(
+            names = "--lite-exclusive",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description = "A subscription ends the other members' subscriptions to that lite topic")
+    private @Nullable Boolean liteExclusive;
+
+    @Option(
+            names = "--lite-reset-on-takeover",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description = "A member that takes over a lite topic starts at its first message")
+    private @Nullable Boolean liteResetOnTakeover;
+
+    @Option(
+            names = "--lite-reset-on-unsubscribe",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description = "Unsubscribing moves the group back to the lite topic's first message")
+    private @Nullable Boolean liteResetOnUnsubscribe;
+
+    @Option(
+            names = "--lite-quota",
+            paramLabel = "N",
+            description = "Maximum lite subscriptions per consumer, 1 to 20,000; default 2,000")
+    private @Nullable Integer liteQuota;
+
+    static LiteGroupSettings lite(@Nullable GroupSettingsOptions given) {
+        return given == null
+                ? LiteGroupSettings.unchanged()
+                : new LiteGroupSettings(
+                        given.liteBindTopic,
+                        given.liteWildcard,
+                        given.liteExclusive,
+                        given.liteResetOnTakeover,
+                        given.liteResetOnUnsubscribe,
+                        given.liteQuota);
+    }
 
     static @Nullable String canaryProperty(@Nullable GroupSettingsOptions given) {
         return given == null ? null : given.canaryProperty;

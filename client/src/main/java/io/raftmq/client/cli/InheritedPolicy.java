@@ -23,7 +23,7 @@ final class InheritedPolicy {
         PartitionUsage.Tier tier = usage == null ? null : usage.tier();
         boolean tiered = topic.settings().localRetention() != null || (tier != null && tier.archivedBytes() > 0);
         String policy = topic.settings().diskFullPolicy() == null && !tiered ? ofLeaders(admin, topic) : null;
-        var described = new TopicOps.Described(topic, admin.backlogLimit(topic.name()));
+        var described = TopicOps.describe(admin, topic);
         return Shown.of(
                 Descriptions.text(described, policy),
                 Json.plus(TopicJson.TOPIC.json(described), "inheritedDiskFullPolicy", policy));

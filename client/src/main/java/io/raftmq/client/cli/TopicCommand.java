@@ -79,11 +79,11 @@ final class TopicCommand {
             if (replicas != null) {
                 wanted = wanted.withReplicationFactor(replicas);
             }
-            var created = TopicOps.create(admin, name, partitions, wanted, backlogLimit(settings), ifNotExists);
+            var created = TopicOps.create(admin, name, partitions, wanted, extras(settings), ifNotExists);
             created.ifPresent(made -> TierText.warnAfterChange(root, admin, settings(settings), made.topic()));
-            return Descriptions.topic(new TopicOps.Described(
-                    Leaders.await(admin, name, root.timeout()),
-                    created.map(TopicOps.Described::backlogLimit).orElseGet(() -> admin.backlogLimit(name))));
+            TopicDescription led = Leaders.await(admin, name, root.timeout());
+            return Descriptions.topic(created.map(made -> new TopicOps.Described(led, made.backlogLimit(), made.lite()))
+                    .orElseGet(() -> TopicOps.describe(admin, led)));
         });
     }
 
@@ -153,8 +153,8 @@ final class TopicCommand {
                             .describeTopic(name)
                             .map(known -> known.partitions().size())
                             .orElse(0);
-            var altered = TopicOps.alter(
-                    client.admin(), name, partitions, settings(settings), backlogLimit(settings), replicas);
+            var altered =
+                    TopicOps.alter(client.admin(), name, partitions, settings(settings), extras(settings), replicas);
             root.print(Descriptions.topic(altered));
             TierText.warnAfterChange(root, client.admin(), settings(settings), altered.topic());
             if (before > 0 && partitions > before) {
@@ -247,8 +247,8 @@ final class TopicCommand {
         }
     }
 
-    private static @Nullable Long backlogLimit(@Nullable Settings given) {
-        return given == null ? null : given.backlogLimit;
+    private static TopicOps.Extras extras(@Nullable Settings given) {
+        return given == null ? TopicOps.Extras.NONE : new TopicOps.Extras(given.backlogLimit, given.lite);
     }
 
     private static TopicSettings settings(@Nullable Settings given) {
@@ -353,5 +353,13 @@ final class TopicCommand {
                 converter = Units.BacklogLimitConverter.class,
                 description = "Refuse sends while a consumer group lags by more than N messages in this topic")
         private @Nullable Long backlogLimit;
+
+        @Option(
+                names = "--lite",
+                arity = "0..1",
+                fallbackValue = "true",
+                paramLabel = "true|false",
+                description = "The topic is a parent of lite topics, and each message must name one")
+        private @Nullable Boolean lite;
     }
 }

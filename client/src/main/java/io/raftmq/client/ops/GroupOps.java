@@ -11,6 +11,7 @@ import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupDescription.Progress;
 import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupSettings;
+import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.OffsetMove;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.StartFrom;
@@ -50,9 +51,12 @@ public final class GroupOps {
 
     /** @param canaryProperty null to leave it; it is set first, because the group's mode may refuse it */
     public static Warned<GroupSettings> alter(
-            Admin admin, String group, GroupSettings change, @Nullable String canaryProperty) {
+            Admin admin, String group, GroupSettings change, @Nullable String canaryProperty, LiteGroupSettings lite) {
         if (canaryProperty != null) {
             admin.setCanaryProperty(group, canaryProperty);
+        }
+        if (!lite.equals(LiteGroupSettings.unchanged())) {
+            admin.alterLiteSettings(group, lite);
         }
         return alter(admin, group, change);
     }

@@ -8,6 +8,7 @@ import io.raftmq.client.GroupDescription.Mode;
 import io.raftmq.client.GroupDescription.Progress;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.HiddenRefusal;
+import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.wire.Printable;
 import java.util.ArrayList;
@@ -19,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A group's description with its progress in each partition, and the refusals that its clients hide. */
 public record GroupReport(
-        GroupDescription group, List<Progress> progress, List<HiddenRefusal> refusals, GroupCanaries canaries) {
+        GroupDescription group,
+        List<Progress> progress,
+        List<HiddenRefusal> refusals,
+        GroupCanaries canaries,
+        @Nullable LiteGroupSettings lite) {
     /** Also describes a group that only commits offsets. A null topic means all of the group's topics. */
     public static GroupReport read(Admin admin, String name, @Nullable String topic) {
         Optional<GroupDescription> registered = admin.describeGroup(name);
@@ -39,7 +44,12 @@ public record GroupReport(
                                     .map(first -> "; " + text(first))
                                     .orElse(""));
         }
-        return new GroupReport(group, progress, refusals, admin.groupCanaries(name));
+        return new GroupReport(
+                group,
+                progress,
+                refusals,
+                admin.groupCanaries(name),
+                admin.liteSettings(name).orElse(null));
     }
 
     /** The member that owns or reads a partition; empty if none. */

@@ -23,12 +23,31 @@ public final class TopicOps {
     public record Trim(Deletion deletion, boolean dryRun) {}
 
     /** @param backlogLimit -1 for none */
-    public record Described(TopicDescription topic, long backlogLimit) {}
+    public record Described(TopicDescription topic, long backlogLimit, boolean lite) {}
+
+    /** The settings that {@link TopicSettings} lacks, each of which takes a call of its own. Null leaves one unchanged. */
+    public record Extras(
+            @Nullable Long backlogLimit, @Nullable Boolean lite) {
+        public static final Extras NONE = new Extras(null, null);
+
+        private void applyTo(Admin admin, String topic) {
+            if (lite != null) {
+                admin.setLiteTopics(topic, lite);
+            }
+            if (backlogLimit != null) {
+                admin.setBacklogLimit(topic, backlogLimit);
+            }
+        }
+    }
 
     private TopicOps() {}
 
     public static Described describe(Admin admin, String name) {
-        return new Described(existing(admin, name), admin.backlogLimit(name));
+        return describe(admin, existing(admin, name));
+    }
+
+    public static Described describe(Admin admin, TopicDescription topic) {
+        return new Described(topic, admin.backlogLimit(topic.name()), admin.hasLiteTopics(topic.name()));
     }
 
     public static TopicDescription existing(Admin admin, String name) {
@@ -39,16 +58,10 @@ public final class TopicOps {
 
     /** Empty if the topic exists and {@code ifNotExists} allows that. */
     public static Optional<Described> create(
-            Admin admin,
-            String name,
-            int partitions,
-            TopicSettings settings,
-            @Nullable Long backlogLimit,
-            boolean ifNotExists) {
+            Admin admin, String name, int partitions, TopicSettings settings, Extras extras, boolean ifNotExists) {
         try {
             TopicDescription created = admin.createTopic(name, partitions, settings);
-            return Optional.of(
-                    backlogLimit == null ? new Described(created, -1) : limitNew(admin, created, backlogLimit));
+            return Optional.of(complete(admin, created, extras));
         } catch (RaftMqException e) {
             if (ifNotExists && e.code() == FailureCode.TOPIC_EXISTS) {
                 return Optional.empty();
@@ -57,16 +70,19 @@ public final class TopicOps {
         }
     }
 
-    private static Described limitNew(Admin admin, TopicDescription created, long backlogLimit) {
+    private static Described complete(Admin admin, TopicDescription created, Extras extras) {
         try {
-            admin.setBacklogLimit(created.name(), backlogLimit);
-            return new Described(created, backlogLimit);
+            extras.applyTo(admin, created.name());
+            return new Described(
+                    created,
+                    Objects.requireNonNullElse(extras.backlogLimit(), -1L),
+                    Boolean.TRUE.equals(extras.lite()));
         } catch (RaftMqException e) {
             throw new RaftMqException(
                     e.code(),
                     false,
                     e.outcomeUnknown(),
-                    "topic " + created.name() + " was created, but setting its backlog limit failed: " + e.getMessage(),
+                    "topic " + created.name() + " was created, but not with all its settings: " + e.getMessage(),
                     e);
         }
     }
@@ -81,17 +97,18 @@ public final class TopicOps {
             String name,
             int partitions,
             TopicSettings settings,
-            @Nullable Long backlogLimit,
+            Extras extras,
             @Nullable Integer replicas) {
         TopicDescription altered = admin.alterTopic(name, partitions, settings);
-        if (backlogLimit != null) {
-            admin.setBacklogLimit(name, backlogLimit);
-        }
+        extras.applyTo(admin, name);
         if (replicas != null) {
             admin.setReplicationFactor(name, replicas);
             altered = existing(admin, name);
         }
-        return new Described(altered, backlogLimit != null ? backlogLimit : admin.backlogLimit(name));
+        return new Described(
+                altered,
+                Objects.requireNonNullElseGet(extras.backlogLimit(), () -> admin.backlogLimit(name)),
+                Objects.requireNonNullElseGet(extras.lite(), () -> admin.hasLiteTopics(name)));
     }
 
     /**

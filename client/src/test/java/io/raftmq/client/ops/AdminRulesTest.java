@@ -49,7 +49,7 @@ class AdminRulesTest {
                     calls.add(method.getName());
                     throw new IllegalArgumentException("refused");
                 });
-        assertThatThrownBy(() -> TopicOps.alter(admin, "orders", 1, TopicSettings.defaults(), null, 1))
+        assertThatThrownBy(() -> TopicOps.alter(admin, "orders", 1, TopicSettings.defaults(), TopicOps.Extras.NONE, 1))
                 .hasMessage("refused");
         assertThat(calls).containsExactly("alterTopic");
     }

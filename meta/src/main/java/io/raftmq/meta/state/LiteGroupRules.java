@@ -31,6 +31,7 @@ final class LiteGroupRules {
         }
         if (lite.isBound()) {
             Bounds.name("topic", lite.topic(), image);
+            Bounds.check(wanted.canaryProperty().isEmpty(), "a group for lite topics cannot have a canary property");
         }
         Bounds.range("the lite subscription quota", lite.quota(), 1, LiteBinding.MAX_QUOTA);
         Bounds.check(

@@ -52,6 +52,16 @@ final class GroupRoutes {
                 .with("expiredTo", "`NOWHERE` or `DEAD_LETTER`")
                 .with("defaults", "The release whose defaults the group has, such as `0.2.0`, or `cluster`")
                 .with("canaryProperty", "The message property that marks canaries, such as `env`, or `none`")
+                .with(
+                        "liteBindTopic",
+                        "The parent topic of the group's lite consumers; set it before the first one starts")
+                .with("liteWildcard:bool", "The group gets all lite topics, without subscribing")
+                .with("liteExclusive:bool", "A subscription ends the other members' subscriptions to that lite topic")
+                .with("liteResetOnTakeover:bool", "A member that takes over a lite topic starts at its first message")
+                .with(
+                        "liteResetOnUnsubscribe:bool",
+                        "Unsubscribing moves the group back to the lite topic's first message")
+                .with("liteQuota:int", "Maximum lite subscriptions per consumer, 1 to 20,000; default 2,000")
                 .withDryRun(in -> Losses.ofAlteringGroup(
                         in.admin(), in.group(), in.values().groupSettings()))
                 .returns(

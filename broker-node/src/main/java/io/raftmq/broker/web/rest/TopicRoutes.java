@@ -46,6 +46,7 @@ final class TopicRoutes {
             Field.of(
                     "backlogLimit:int",
                     "Sends are refused while a group lags by more messages than this; -1 for no limit"),
+            Field.of("lite:bool", "The topic is a parent of lite topics, and each message must name one"),
             Field.of("dedupeRetries:bool", "Whether the retries of RocketMQ's classic producers are stored once"));
 
     private record Details(TopicOps.Described topic, PartitionUsage.Report usage) {}
@@ -167,7 +168,7 @@ final class TopicRoutes {
         TopicSettings settings = in.values().newTopic(in.values().positive("replicationFactor"));
         int partitions = in.integer("partitions", 1, 10_000, TopicOps.DEFAULT_PARTITIONS);
         return TopicOps.create(
-                        in.admin(), name, partitions, settings, in.values().backlogLimit(), in.flag("ifNotExists"))
+                        in.admin(), name, partitions, settings, in.values().topicExtras(), in.flag("ifNotExists"))
                 .map(created -> Output.json(201, TopicJson.TOPIC, created))
                 .orElseGet(() -> Output.json(200, TopicJson.TOPIC, TopicOps.describe(in.admin(), name)));
     }
@@ -177,7 +178,7 @@ final class TopicRoutes {
         TopicSettings settings = in.values().topicChange();
         Integer replicas = in.values().positive("replicationFactor");
         return TopicOps.alter(
-                in.admin(), in.topic(), partitions, settings, in.values().backlogLimit(), replicas);
+                in.admin(), in.topic(), partitions, settings, in.values().topicExtras(), replicas);
     }
 
     private static Details describe(Input in) {

@@ -14,6 +14,7 @@ import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.HiddenRefusal;
+import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.ops.GroupOps;
 import io.raftmq.client.ops.GroupReport;
 import io.raftmq.client.ops.Syntax;
@@ -51,6 +52,14 @@ public final class GroupJson {
             .with("filter", TEXT, GroupCanaries.Canary::filter)
             .with("members", TEXT.list(), GroupCanaries.Canary::members);
 
+    private static final Shape<LiteGroupSettings> LITE = new Shape<LiteGroupSettings>("LiteSettings")
+            .with("bindTopic", TEXT, LiteGroupSettings::bindTopic)
+            .with("wildcard", BOOL, LiteGroupSettings::wildcard)
+            .with("exclusive", BOOL, LiteGroupSettings::exclusive)
+            .with("resetOnTakeover", BOOL, LiteGroupSettings::resetOnTakeover)
+            .with("resetOnUnsubscribe", BOOL, LiteGroupSettings::resetOnUnsubscribe)
+            .with("quota", INT, LiteGroupSettings::quota);
+
     private static final Shape<Owned> PROGRESS = new Shape<Owned>("Progress")
             .including(TopicJson.PARTITION, each -> each.progress().partition())
             .with("offset", ID, each -> each.progress().offset())
@@ -77,6 +86,7 @@ public final class GroupJson {
                     "canaries",
                     CANARY.list(),
                     report -> hasCanaryProperty(report) ? report.canaries().canaries() : null)
+            .optional("lite", LITE.type(), GroupReport::lite)
             .with("refusals", REFUSAL.list(), GroupReport::refusals)
             .with("subscriptionVersion", ID, report -> report.group().subscriptionVersion())
             .with("subscriptions", MAP, report -> report.group().subscriptions())

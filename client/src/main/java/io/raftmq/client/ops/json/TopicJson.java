@@ -80,7 +80,8 @@ public final class TopicJson {
 
     public static final Shape<TopicOps.Described> TOPIC = new Shape<TopicOps.Described>("Topic")
             .including(DESCRIPTION, TopicOps.Described::topic)
-            .with("backlogLimit", INT, TopicOps.Described::backlogLimit);
+            .with("backlogLimit", INT, TopicOps.Described::backlogLimit)
+            .with("lite", BOOL, TopicOps.Described::lite);
 
     private static final Shape<PartitionUsage.Tier> TIER = new Shape<PartitionUsage.Tier>("TierUsage")
             .with("localBytes", INT, PartitionUsage.Tier::localBytes)

@@ -123,7 +123,8 @@ public final class GroupActions {
     private GroupActions() {}
 
     public static void addTo(Site site) {
-        site.actions(ALTER, ALTER_RETENTION, PAUSE, RESUME, SkipAction.SKIP, RESET, CLONE, FORK, DELETE);
+        site.actions(
+                ALTER, ALTER_RETENTION, LiteBindings.BIND, PAUSE, RESUME, SkipAction.SKIP, RESET, CLONE, FORK, DELETE);
     }
 
     static Button alterButton(GroupDescription described, String canaryProperty) {
@@ -163,7 +164,7 @@ public final class GroupActions {
                 canaryProperty);
     }
 
-    private static Outcome alter(WebRequest request, Params form) {
+    static Outcome alter(WebRequest request, Params form) {
         AdminParams.ofForm(form).alterGroup(request.admin(), form.text("group"));
         return new Outcome(label("done.saved"), Links.group(form.text("group")));
     }

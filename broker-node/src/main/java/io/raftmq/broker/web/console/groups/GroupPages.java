@@ -187,6 +187,8 @@ public final class GroupPages {
                         known.map(found -> found.classic() && hasOffsets ? details.readers(topic) : found.owners())
                                 .orElse(Map.of()))));
         known.ifPresent(found -> page.add(members(found)).add(settings(group, found, canaryProperty)));
+        LiteBindings.addTo(
+                page, name, cluster.image().settingsOf(name).attributes().lite());
         return page;
     }
 

@@ -39,6 +39,7 @@ public final class TopicActions {
         Field.line("local-retention", "tier.retention", "off"),
         Field.line("local-retention-bytes", "tier.retentionBytes", "none"),
         Field.line("standby-replicas", "sites.replicas", "1"),
+        Field.select("lite", "topic.lite", "", "true", "false"),
         Field.select("flush", "topic.flush", "", "SYNC", "ASYNC"),
         Field.line("max-message-bytes", "topic.maxMessage", "4MiB"),
         Field.line("dedupe-window", "topic.dedupe", "4h"),
@@ -55,7 +56,7 @@ public final class TopicActions {
                                 form.text("topic"),
                                 partitions,
                                 settings,
-                                AdminParams.ofForm(form).backlogLimit(),
+                                AdminParams.ofForm(form).topicExtras(),
                                 false);
                         return new Outcome(label("done.created", form.text("topic")), Links.topic(form.text("topic")));
                     })
@@ -71,7 +72,7 @@ public final class TopicActions {
                                 form.text("topic"),
                                 partitions,
                                 settings,
-                                AdminParams.ofForm(form).backlogLimit(),
+                                AdminParams.ofForm(form).topicExtras(),
                                 replicas(form));
                         return new Outcome(label("done.saved"), Links.topic(form.text("topic")));
                     })

@@ -16,6 +16,7 @@ import io.raftmq.broker.monitor.stats.PartitionStats;
 import io.raftmq.broker.monitor.stats.SubscriptionStats;
 import io.raftmq.broker.monitor.stats.TopicStats;
 import io.raftmq.broker.web.console.cluster.PartitionTable;
+import io.raftmq.broker.web.console.groups.LiteBindings;
 import io.raftmq.broker.web.console.messages.MessageActions;
 import io.raftmq.broker.web.console.site.Site;
 import io.raftmq.broker.web.console.view.Block;
@@ -125,6 +126,9 @@ public final class TopicPages {
                                 diskFull),
                         TopicActions.AUDIT.button("topic", name));
         TopicPermissions.offer(page, topic.topic());
+        if (config.attributes().isLite()) {
+            page.offer(LiteBindings.button(name));
+        }
         page.offer(
                 TopicActions.TRIM.button("topic", name),
                 TopicActions.EMPTY.button("topic", name),
@@ -180,6 +184,9 @@ public final class TopicPages {
                                         ? count(config.standbyReplicas())
                                         : label("topic.noStandby"))
                         .and("topic.backlogLimit", limit.isOn() ? count(limit.messages()) : label("unit.unlimited"))
+                        .and(
+                                "topic.lite",
+                                LiteBindings.onOrOff(config.attributes().isLite()))
                         .and("topic.flush", text(flush))
                         .and("topic.maxMessage", bytes(config.maxMessageBytes()))
                         .and("topic.dedupe", seconds(config.dedupeWindowMs() / 1_000.0))
