@@ -3,8 +3,10 @@ package io.raftmq.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.partition.TestBatches;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.KeyHash;
 import io.raftmq.client.wire.proto.AckRequest;
 import io.raftmq.client.wire.proto.AckResponse;
 import io.raftmq.client.wire.proto.AckRun;
@@ -20,6 +22,8 @@ import io.raftmq.client.wire.proto.GroupSettings;
 import io.raftmq.client.wire.proto.Lease;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
 import io.raftmq.client.wire.proto.ListOffsetsResponse;
+import io.raftmq.client.wire.proto.LiteSettings;
+import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ReceiveResponse;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
@@ -27,7 +31,10 @@ import io.raftmq.client.wire.proto.ResetOffsetResponse;
 import io.raftmq.client.wire.proto.RetryLadder;
 import io.raftmq.client.wire.proto.RetryPolicy;
 import io.raftmq.client.wire.proto.StartFrom;
+import io.raftmq.client.wire.proto.SyncLiteRequest;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -204,6 +211,57 @@ class ConsumingTest {
         assertThat(list(of.setTimeMs(Long.MAX_VALUE))).isEqualTo(3);
         assertThat(SingleNode.code(node.ask(ApiKey.LIST_OFFSETS, of.clearAt().build())))
                 .isEqualTo(ErrorCode.INVALID_ARGUMENT);
+    }
+
+    @Test
+    void aLiteSubscriptionWakesItsMembersReceiveBehindAnIdleMembers() throws Exception {
+        long uid = node.createTopic("chat");
+        SyncLiteRequest add = SyncLiteRequest.newBuilder()
+                .setGroup("sessions")
+                .setTopicUid(uid)
+                .setMember("second")
+                .addLiteTopics("a")
+                .build();
+        assertThat(SingleNode.code(node.ask(ApiKey.SYNC_LITE, add))).isEqualTo(ErrorCode.WRONG_GROUP_MODE);
+        GroupSettings.Builder bound =
+                GroupSettings.newBuilder().setLite(LiteSettings.newBuilder().setBindTopic("chat"));
+        node.ask(
+                        ApiKey.ALTER_GROUP,
+                        AlterGroupRequest.newBuilder()
+                                .setGroup("sessions")
+                                .setChange(bound)
+                                .build())
+                .as(AlterGroupResponse.parser());
+        ReceiveRequest.Builder receive =
+                receiveRequest(uid, 1).toBuilder().setGroup("sessions").setLite(true);
+        Nodes.await(
+                "the binding", () -> !node.ask(ApiKey.RECEIVE, receive.build()).failed());
+        assertThat(SingleNode.code(
+                        node.ask(ApiKey.RECEIVE, receive.clone().setLite(false).build())))
+                .isEqualTo(ErrorCode.WRONG_GROUP_MODE);
+        ByteBuffer batch =
+                TestBatches.with(List.of(TestBatches.lane(KeyHash.of("a")))).bytes();
+        byte[] payload = new byte[batch.remaining()];
+        batch.get(payload);
+        assertThat(node.probe
+                        .ask(
+                                ApiKey.PRODUCE,
+                                ProduceRequest.newBuilder().setTopicUid(uid).build(),
+                                payload)
+                        .failed())
+                .isFalse();
+        try (WireProbe members = new WireProbe(node.node.clientPort())) {
+            members.send(asking(1, receive.setMember("first").setMaxWaitMs(60_000)));
+            members.send(asking(2, receive.setMember("second")));
+            members.send(asking(3, receive.setMaxWaitMs(50)));
+            assertThat(members.read().correlation()).isEqualTo(3);
+
+            assertThat(node.ask(ApiKey.SYNC_LITE, add).failed()).isFalse();
+
+            WireProbe.Reply reply = members.read();
+            assertThat(reply.correlation()).isEqualTo(2);
+            assertThat(reply.as(ReceiveResponse.parser()).getLiteTopicsList()).containsExactly("a");
+        }
     }
 
     private static long topicOf(String name, int messages) throws Exception {

@@ -23,6 +23,7 @@ import io.raftmq.client.wire.proto.RaftmqFilter;
 import io.raftmq.client.wire.proto.RaftmqForward;
 import io.raftmq.client.wire.proto.RaftmqGateway;
 import io.raftmq.client.wire.proto.RaftmqHeld;
+import io.raftmq.client.wire.proto.RaftmqLite;
 import io.raftmq.client.wire.proto.RaftmqModes;
 import io.raftmq.client.wire.proto.RaftmqPromotion;
 import io.raftmq.client.wire.proto.RaftmqRecovery;
@@ -70,6 +71,7 @@ final class ProtobufSamples {
                         RaftmqStoreOwner.getDescriptor(),
                         RaftmqFilter.getDescriptor(),
                         RaftmqHeld.getDescriptor(),
+                        RaftmqLite.getDescriptor(),
                         RaftmqModes.getDescriptor(),
                         RaftmqRetry.getDescriptor(),
                         RaftmqScrub.getDescriptor(),
