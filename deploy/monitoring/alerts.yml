@@ -193,6 +193,16 @@ groups:
             Its consumers are down, failing or too slow: "raftmq group describe {{ $labels.group }}" shows members and progress.
             Add consumers; for those that read by offset see docs/operations/monitoring.md#catch-up-reads. Delete the group if it is unused.
 
+      - alert: RaftmqBacklogLimitReached
+        expr: sum by (job) (increase(raftmq_backlog_refusals_total[2m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A topic refuses sends because a group exceeds its backlog limit
+          description: >-
+            "raftmq doctor" names the topic and the group. Start, resume or add consumers, or raise the limit.
+            See docs/semantics/backlog.md.
+
       - alert: RaftmqGroupLosesMessages
         expr: sum by (job, group) (increase(raftmq_group_skipped_messages_total[10m])) > 0
         for: 1m

@@ -40,6 +40,7 @@ import io.raftmq.broker.partition.model.HeldLimits;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.replica.archive.ArchiveRepair;
 import io.raftmq.broker.replica.archive.TierStore;
+import io.raftmq.broker.replica.backlog.BacklogWatch;
 import io.raftmq.broker.replica.disk.ClusterDisks;
 import io.raftmq.broker.replica.disk.DiskPressure;
 import io.raftmq.broker.replica.disk.SendGate;
@@ -321,9 +322,12 @@ final class NodeAssembly {
             closing.add(new TierService(config, tier, store, partitions, meta::image, counters.tier()))
                     .start();
         }
+        BacklogWatch backlog =
+                new BacklogWatch(config.nodeId(), meta::image, partitions, network.links(), storage.timer());
         ImageWaits images = new ImageWaits(meta::image);
         meta.onChange(image -> {
             host.metadataChanged();
+            backlog.metadataChanged(image);
             images.update(image);
             network.addresses().update(image);
         });
@@ -337,6 +341,7 @@ final class NodeAssembly {
                 quarantine,
                 disk,
                 pressure,
+                backlog,
                 counters,
                 network.links(),
                 network.server().serving(),
@@ -358,6 +363,7 @@ final class NodeAssembly {
                         tier,
                         quotas,
                         new SendGate(disk, disks, tier),
+                        backlog,
                         disk::usedPercent,
                         network.server()::openConnections,
                         System::nanoTime),
@@ -476,6 +482,7 @@ final class NodeAssembly {
                         .put(ApiKey.LIST_AUDIT, new ListAuditHandler(hosting.services(), audit))
                         .put(ApiKey.GATEWAY, peers::handle)
                         .put(ApiKey.DISK_STATUS, hosting.view().pressure()::handle)
+                        .put(ApiKey.REPORT_LAGS, hosting.services().backlog()::handle)
                         .put(ApiKey.NODE_STATS, hosting.view().stats()::handle)
                         .put(ApiKey.NODE_DIAGNOSTICS, new DiagnosticsHandler(hosting.view())::handle)
                         .put(ApiKey.LIST_CLIENTS, new ListClientsHandler(hosting.services(), clients)));

@@ -13,11 +13,15 @@ import io.raftmq.broker.api.LocalCaller;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.client.ClientOptions;
+import io.raftmq.client.PullConsumer;
+import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.User;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
 import io.raftmq.client.wire.proto.InquireRequest;
@@ -83,15 +87,47 @@ class BrokerApiTest {
                 () -> cluster.node(other).view().server().requestBytes() == 0);
     }
 
+    @Test
+    void aSenderCanNeitherRemoveNorPassABacklogLimit() throws Exception {
+        start();
+        call(1, "writer", produce(0));
+        call(1, "writer", produce(1));
+        AlterTopicRequest.Builder alter = AlterTopicRequest.newBuilder().setName("orders");
+        alter.getChangeBuilder().setBacklogLimit(-1);
+        assertRefused(1, "writer", Request.of(ApiKey.ALTER_TOPIC, alter.build()), ErrorCode.FORBIDDEN);
+        try (RaftMqClient root = root();
+                PullConsumer slow = root.pullConsumer(
+                        PullConsumerOptions.builder().group("slow").build())) {
+            slow.assignTopic("orders");
+            slow.commit(Map.of(new TopicPartition("orders", 0), 0L));
+            root.admin().createUser(new User("mirror", true, User.Grants.NONE), "correct horse".toCharArray());
+            root.admin().setBacklogLimit("orders", 1);
+        }
+        Nodes.awaitMetadataSpread(cluster.running());
+        Request<ProduceResponse> mirrored = Request.of(
+                        ApiKey.PRODUCE,
+                        ProduceRequest.newBuilder()
+                                .setTopicUid(uid)
+                                .setAcknowledgedElsewhere(true)
+                                .build())
+                .withPayload(produce(2).payload())
+                .withTimeout(Duration.ofSeconds(60));
+        assertRefused(1, "writer", mirrored, ErrorCode.QUOTA_EXCEEDED);
+        assertThat(call(1, "mirror", mirrored).header().getBaseOffset()).isEqualTo(2);
+    }
+
+    private RaftMqClient root() throws Exception {
+        return RaftMqClient.connect(ClientOptions.builder(cluster.bootstrap())
+                .credentials(
+                        ClusterKey.USER, ClusterKey.read(dir.resolve("key")).get(0))
+                .build());
+    }
+
     private void start() throws Exception {
         Path key = Files.writeString(dir.resolve("key"), "the-key-of-this-test-cluster-0123456789\n");
         Files.setPosixFilePermissions(key, java.nio.file.attribute.PosixFilePermissions.fromString("rw-------"));
         cluster = new TestCluster(dir, 3, Map.of("access", "require", "access.key-file", key.toString()));
-        ClientOptions options = ClientOptions.builder(
-                        "127.0.0.1:" + cluster.node(1).clientPort())
-                .credentials(ClusterKey.USER, ClusterKey.read(key).get(0))
-                .build();
-        try (RaftMqClient root = RaftMqClient.connect(options)) {
+        try (RaftMqClient root = root()) {
             char[] password = "correct horse".toCharArray();
             List<String> orders = List.of("orders");
             root.admin().createTopic("orders", 1, TopicSettings.defaults());

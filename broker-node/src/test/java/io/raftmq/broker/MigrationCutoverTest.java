@@ -10,6 +10,8 @@ import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Trimmable;
 import io.raftmq.broker.tool.migrate.FakeRocketMq;
 import io.raftmq.broker.tool.migrate.FakeRocketMq.FakeQueue;
+import io.raftmq.client.PullConsumer;
+import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.meta.model.BacklogLimit;
@@ -98,6 +100,22 @@ class MigrationCutoverTest extends MigrationFixture {
                         .settings()
                         .paused())
                 .isTrue();
+    }
+
+    @Test
+    void theMirrorPassesABacklogLimit() throws Exception {
+        FakeQueue queue = source.queue("limited", "a:0").range(0, 3);
+        migrate(ONCE).ok();
+        client.admin().setBacklogLimit("limited", 1);
+        try (PullConsumer slow =
+                client.pullConsumer(PullConsumerOptions.builder().group("slow").build())) {
+            slow.assignTopic("limited");
+            slow.commit(Map.of(new TopicPartition("limited", 0), 0L));
+        }
+        Nodes.await("the refusal", () -> client.admin().diagnose().toString().contains("group slow lags by 3"));
+        queue.add("late");
+        migrate(ONCE).ok();
+        assertThat(bodies("limited", 0)).hasSize(4);
     }
 
     @Test

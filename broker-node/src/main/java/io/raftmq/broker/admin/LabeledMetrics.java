@@ -10,6 +10,7 @@ import io.raftmq.broker.monitor.stats.ClusterStats;
 import io.raftmq.broker.monitor.stats.NodeStats;
 import io.raftmq.broker.monitor.stats.PartitionStats;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.BacklogExcess;
 import io.raftmq.client.wire.proto.FollowerLag;
 import io.raftmq.client.wire.proto.LimitUse;
 import io.raftmq.store.Durations;
@@ -95,6 +96,16 @@ final class LabeledMetrics implements MultiCollector {
                 limits,
                 LimitUse::getMax);
 
+        Map<Labels, BacklogExcess> excesses = new HashMap<>();
+        self.report()
+                .getBacklogExcessesList()
+                .forEach(each -> excesses.put(Labels.of("topic", each.getTopic(), "group", each.getGroup()), each));
+        to.gauge(
+                "raftmq_backlog_excess_messages",
+                "By how much a group's lag exceeds the topic's backlog limit; every node reports the whole cluster",
+                excesses,
+                each -> each.getLag() - each.getLimit());
+
         Map<Labels, Long> lags = new HashMap<>();
         lags.put(Labels.of("node", Integer.toString(self.id())), 0L);
         for (PartitionStats partition : self.led()) {
@@ -165,6 +176,11 @@ final class LabeledMetrics implements MultiCollector {
     }
 
     private void addRefusals(Families to) {
+        to.counter(
+                "raftmq_backlog_refusals",
+                "Batches that a topic's backlog limit refused, including those that clients retry",
+                Map.of(Labels.EMPTY, node.counters().backlogRefusals().sum()),
+                Long::doubleValue);
         Map<Labels, Long> counts = new HashMap<>();
         for (FrontEnd<?> front : node.frontEnds().all()) {
             for (Refusal.Kind kind : Refusal.Kind.values()) {

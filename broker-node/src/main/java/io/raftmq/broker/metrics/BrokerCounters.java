@@ -10,6 +10,7 @@ import java.util.function.LongPredicate;
 
 /** What the node's partitions have done since the start; hot paths count here and never log. */
 public final class BrokerCounters {
+    private final LongAdder backlogRefusals = new LongAdder();
     public final LongAdder servedBytes = new LongAdder();
     public final LongAdder damagedReads = new LongAdder();
     public final LongAdder refused = new LongAdder();
@@ -170,5 +171,10 @@ public final class BrokerCounters {
     /** Requests refused at a partition's bounds. */
     public long refused() {
         return refused.sum();
+    }
+
+    /** Batches that a backlog limit refused. */
+    public LongAdder backlogRefusals() {
+        return backlogRefusals;
     }
 }

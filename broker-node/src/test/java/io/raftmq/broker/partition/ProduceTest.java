@@ -13,6 +13,7 @@ import io.raftmq.broker.partition.model.ProducerState;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.BacklogExcess;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,22 @@ class ProduceTest {
             p.leader.pollEntry();
         }
         p.refused(send(7, 0, 6, 1), ErrorCode.SEQUENCE_GAP);
+    }
+
+    @Test
+    void theBacklogLimitRefusesNoRepeatAndUsesNoSequence() {
+        p.committed(send(7, 0, 0, 2));
+        p.leader.backlog().set(BacklogExcess.getDefaultInstance());
+        assertThat(p.now(send(7, 0, 0, 2)).duplicate()).isTrue();
+        p.refused(send(7, 0, 3, 1), ErrorCode.SEQUENCE_GAP);
+        p.refused(send(7, 0, 2, 1), ErrorCode.QUOTA_EXCEEDED);
+        p.refused(send(7, 0, 3, 1), ErrorCode.QUOTA_EXCEEDED);
+        p.refused(send(8, 0, 0, 1), ErrorCode.QUOTA_EXCEEDED);
+        p.refused(send(8, 0, 1, 1), ErrorCode.QUOTA_EXCEEDED);
+
+        p.leader.backlog().set(null);
+        p.refused(send(7, 0, 3, 1), ErrorCode.SEQUENCE_GAP);
+        assertThat(p.committed(send(7, 0, 2, 1)).baseOffset()).isEqualTo(2);
     }
 
     @Test

@@ -116,7 +116,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule REPLICA_LAYERS =
-            layers("broker.replica.", "tier", "disk", "host", "runtime", "read", "archive");
+            layers("broker.replica.", "backlog", "tier", "disk", "host", "runtime", "read", "archive");
 
     @ArchTest
     static final ArchRule NOTHING_USES_THE_NODES_ASSEMBLY = forbid("broker.*..", "broker");

@@ -3,6 +3,7 @@ package io.raftmq.chaos.docs;
 import io.raftmq.chaos.example.ExampleNode;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
+import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.StreamConsumer;
 import io.raftmq.client.StreamConsumerOptions;
@@ -74,14 +75,24 @@ final class MetricReference {
                         "a message",
                         () -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
                 consumer.commit();
+                exceedBacklogLimit(node.client());
                 ExampleNode.await("the metrics of the group", () -> {
                     String metrics = get(url);
                     return metrics.contains("raftmq_group_lag{")
+                            && metrics.contains("raftmq_backlog_excess_messages{")
                             && metrics.contains("raftmq_group_partitions_assigned{");
                 });
                 return get(url);
             }
         }
+    }
+
+    private static void exceedBacklogLimit(RaftMqClient client) {
+        try (Producer producer = client.producer()) {
+            producer.send(Message.of("t", new byte[1]));
+            producer.send(Message.of("t", new byte[1]));
+        }
+        client.admin().setBacklogLimit("t", 1);
     }
 
     private static String get(URL url) {

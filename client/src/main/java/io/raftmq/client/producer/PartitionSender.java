@@ -381,7 +381,13 @@ final class PartitionSender {
 
     /** What waits behind a partition that does not answer grows old too. */
     private void giveUpExpired(long nowNanos) {
-        queue.takeExpired(nowNanos).forEach(batch -> giveUp(batch, nowNanos));
+        RequestException throttled = retries.throttled();
+        for (Batch batch : queue.takeExpired(nowNanos)) {
+            if (throttled != null) {
+                batch.heldUpBy(throttled);
+            }
+            giveUp(batch, nowNanos);
+        }
     }
 
     private void forgetIdentity() {

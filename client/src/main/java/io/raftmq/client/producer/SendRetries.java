@@ -1,5 +1,6 @@
 package io.raftmq.client.producer;
 
+import io.raftmq.client.FailureCode;
 import io.raftmq.client.net.RequestException;
 import io.raftmq.client.routing.Backoff;
 import io.raftmq.client.wire.ErrorCode.Retry;
@@ -16,6 +17,7 @@ final class SendRetries {
     private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
     private boolean healed;
     private boolean failing;
+    private @Nullable RequestException throttled;
     private long failingSinceNanos;
     private long nextLookNanos = System.nanoTime();
 
@@ -25,11 +27,13 @@ final class SendRetries {
 
     void succeeded() {
         failing = false;
+        throttled = null;
         backoff.reset();
     }
 
     /** @param target null if nothing was sent */
     void failed(PartitionLink.@Nullable Target target, RequestException failure) {
+        throttled = failure.code() == FailureCode.QUOTA_EXCEEDED ? failure : null;
         if (!failing) {
             failing = true;
             failingSinceNanos = System.nanoTime();
@@ -54,6 +58,12 @@ final class SendRetries {
         Duration pause = backoff.next(failure, healed);
         healed = false;
         return link.paced(pause);
+    }
+
+    /** The latest failure, if it was flow control. It is also why the batches behind it are not sent. */
+    @Nullable
+    RequestException throttled() {
+        return throttled;
     }
 
     boolean isFailing() {

@@ -161,6 +161,8 @@ import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.RegisterNodeResponse;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
 import io.raftmq.client.wire.proto.RemoveNodeResponse;
+import io.raftmq.client.wire.proto.ReportLagsRequest;
+import io.raftmq.client.wire.proto.ReportLagsResponse;
 import io.raftmq.client.wire.proto.ReportPartitionsRequest;
 import io.raftmq.client.wire.proto.ReportPartitionsResponse;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
@@ -413,6 +415,8 @@ public final class ApiKey<Q extends Message, A extends Message> {
             api(213, METADATA_LEADER, INTERNAL, REPEATABLE);
     public static final ApiKey<ClaimStoreRequest, ClaimStoreResponse> CLAIM_STORE = api(214, NODE, AUDITED, REPEATABLE);
     public static final ApiKey<DiskStatus, DiskStatus> DISK_STATUS = api(200, NODE, INTERNAL, REPEATABLE);
+    public static final ApiKey<ReportLagsRequest, ReportLagsResponse> REPORT_LAGS =
+            api(201, NODE, INTERNAL, REPEATABLE);
     public static final ApiKey<RestoreSurveyRequest, RestoreSurvey> RESTORE_SURVEY = api(208, NODE, DATA, REPEATABLE);
     public static final ApiKey<RestorePartition, RestorePrepareResponse> RESTORE_PREPARE = api(209, NODE, DATA, ONCE);
     public static final ApiKey<ArchivePurgedRequest, ArchivePurgedResponse> ARCHIVE_PURGED =

@@ -132,7 +132,7 @@ public enum ErrorCode {
     CLAIM_LOST(65, Retry.NEVER),
     /**
      * A quota is exhausted, and the request had no effect. The client retries after retry_after_ms; if it persists,
-     * reduce the rate or raise the quota.
+     * reduce the rate or raise the quota. A send also gets this while the group that it names exceeds the topic's backlog limit.
      */
     QUOTA_EXCEEDED(66, Retry.AFTER_WAIT),
     /**

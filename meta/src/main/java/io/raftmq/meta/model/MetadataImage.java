@@ -220,6 +220,11 @@ public record MetadataImage(
         return version > 0 && version <= deletedUpTo;
     }
 
+    public boolean hasBacklogLimit(long topicUid) {
+        Topic topic = topics.get(topicUid);
+        return topic != null && topic.backlogLimit().isOn();
+    }
+
     /** Whether a topic of that uid existed and was deleted. Sound even on an old image: uids are given in order. */
     public boolean wasDeleted(long topicUid) {
         return topicUid > 0 && topicUid < nextTopicUid() && !topics.containsKey(topicUid);

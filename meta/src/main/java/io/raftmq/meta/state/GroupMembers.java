@@ -104,6 +104,11 @@ public final class GroupMembers {
         return use;
     }
 
+    /** By group, of those with live or recent members. */
+    Map<String, SubscriptionUse> uses() {
+        return Collections.unmodifiableMap(uses);
+    }
+
     List<String> conflicts(String group) {
         return lastSeen.containsKey(group) ? conflicts.getOrDefault(group, List.of()) : List.of();
     }

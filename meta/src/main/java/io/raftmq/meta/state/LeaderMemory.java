@@ -18,6 +18,7 @@ public final class LeaderMemory {
     private final GroupMembers members;
     private final Handovers handovers = new Handovers();
     private final HeardReports reports;
+    private final BacklogGroups backlogGroups = new BacklogGroups();
     private MetadataImage scanned = MetadataImage.EMPTY;
     private boolean settled = true;
 
@@ -44,6 +45,10 @@ public final class LeaderMemory {
 
     Handovers handovers() {
         return handovers;
+    }
+
+    BacklogGroups backlogGroups() {
+        return backlogGroups;
     }
 
     HeardReports reports() {
@@ -90,5 +95,6 @@ public final class LeaderMemory {
     public void forgiveMembers(long pausedMs) {
         members.forgive(pausedMs);
         handovers.forgive(pausedMs);
+        backlogGroups.forgive(pausedMs);
     }
 }

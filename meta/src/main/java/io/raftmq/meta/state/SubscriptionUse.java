@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -134,6 +135,14 @@ final class SubscriptionUse {
         return byMember.keySet().stream()
                 .filter(member -> of(member).contains(subscription))
                 .toList();
+    }
+
+    /** Empty if this leader has seen no member for the topic. */
+    OptionalLong lastUse(String topic) {
+        return lastUsed.entrySet().stream()
+                .filter(each -> each.getKey().topic().equals(topic))
+                .mapToLong(Map.Entry::getValue)
+                .max();
     }
 
     long unusedForMs(TopicFilter subscription, long now) {

@@ -67,6 +67,7 @@ public final class Upkeep {
                     .setMetaGroupChanged(ClusterValues.of(membership))
                     .build());
         }
+        records.addAll(memory.backlogGroups().due(image, memory.members(), now));
         if (image.sites().hasStandby()) {
             records.addAll(SiteRules.due(Changes.preview(image, records), reports));
         }

@@ -74,6 +74,7 @@ final class NodeReporter {
                 .setNewestRelease(Release.CURRENT.version())
                 .addAllDefaultChanges(defaults.pendingChanges());
         report.setSeparatesNamespaces(node.settings().separatesNamespaces(image));
+        report.addAllBacklogExcesses(node.backlog().excesses());
         Runtime jvm = Runtime.getRuntime();
         report.setNodeId(node.config().nodeId())
                 .setVersion(Build.CURRENT.version())

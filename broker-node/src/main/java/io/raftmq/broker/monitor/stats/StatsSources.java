@@ -6,6 +6,7 @@ import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.net.Serving;
 import io.raftmq.broker.replica.archive.TierStore;
+import io.raftmq.broker.replica.backlog.BacklogWatch;
 import io.raftmq.broker.replica.disk.DiskPressure;
 import io.raftmq.broker.replica.host.DiskWatch;
 import io.raftmq.broker.replica.host.Quarantine;
@@ -24,6 +25,7 @@ public record StatsSources(
         Quarantine quarantine,
         DiskWatch disk,
         DiskPressure pressure,
+        BacklogWatch backlog,
         BrokerCounters counters,
         PeerLinks links,
         Serving serving,

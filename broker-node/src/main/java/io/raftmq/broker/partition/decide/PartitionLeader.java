@@ -430,6 +430,10 @@ public final class PartitionLeader {
                 && batch.firstSequence() < producer.nextSequence();
     }
 
+    public BacklogGate backlog() {
+        return produce.backlog();
+    }
+
     /** Decides for the groups of RocketMQ clients. */
     public ClassicDecider classic() {
         return classic;

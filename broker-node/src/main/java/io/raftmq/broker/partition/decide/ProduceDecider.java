@@ -44,6 +44,7 @@ final class ProduceDecider {
     private final HalfDecider halves;
     private final KeyedDecider keyed;
     private final StateRoom room;
+    private final BacklogGate backlog = new BacklogGate();
     private final BooleanSupplier mayPackKeys;
 
     ProduceDecider(
@@ -61,7 +62,15 @@ final class ProduceDecider {
         keyed = new KeyedDecider(pipeline, expiry, room);
     }
 
+    BacklogGate backlog() {
+        return backlog;
+    }
+
     Decision<Produced> decide(CheckedBatch batch, SendTerms asked, long nowMs) {
+        return backlog.explain(batch.header(), checkAndStore(batch, asked, nowMs));
+    }
+
+    private Decision<Produced> checkAndStore(CheckedBatch batch, SendTerms asked, long nowMs) {
         Decision.Refused<Produced> refused = pipeline.refused();
         if (refused != null) {
             return refused;
@@ -167,7 +176,8 @@ final class ProduceDecider {
                 && mayPackKeys.getAsBoolean()) {
             pipeline.append(new PartitionRecord.PackKeys(), time);
         }
-        Decision.Refused<Produced> full = noRoomToHold(batch.header(), terms);
+        Decision.Refused<Produced> full =
+                Checks.first(backlog.refusesNewMessages(), noRoomToHold(batch.header(), terms));
         if (batch.traits().hasDedupe()) {
             return keyed.store(batch, terms, full, time);
         }

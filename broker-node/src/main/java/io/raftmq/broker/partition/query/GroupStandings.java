@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Where each consumer group stands in a partition. Only reads the state. */
@@ -163,6 +164,27 @@ public final class GroupStandings {
         return group == null || next < 0
                 ? -1
                 : lag(name, next, group.outstanding().messages());
+    }
+
+    /** The lags of the wanted groups by the offsets that were committed since then; of a broadcast group, its slowest such member's. */
+    public Map<String, Long> lagsOfCommitsSince(long timeMs, Predicate<String> wanted) {
+        Map<String, Long> lags = new TreeMap<>();
+        for (ConsumerGroup group : state.groups.held()) {
+            if (wanted.test(group.name())) {
+                long committed = group.committedMs() >= timeMs
+                        ? group.committedOrNothing().offset()
+                        : -1;
+                long next = state.members.of(group.number()).values().stream()
+                        .filter(member -> member.lastMs() >= timeMs)
+                        .mapToLong(MemberOffset::offset)
+                        .min()
+                        .orElse(committed);
+                if (next >= 0) {
+                    lags.put(group.name(), lag(group.name(), next, 0));
+                }
+            }
+        }
+        return lags;
     }
 
     /** What a group has not consumed; null if it has no state here. */

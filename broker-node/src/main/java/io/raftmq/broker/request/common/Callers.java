@@ -32,6 +32,10 @@ public final class Callers {
         return rights.isAdministrator() ? HeldAccess.ALL : new HeldAccess(rights.user(), rights::mayBe);
     }
 
+    public static boolean isAdministrator(Call call, MetadataImage image) {
+        return access(call, image).equals(HeldAccess.ALL);
+    }
+
     /** Whether the call may act as that group. */
     public static boolean mayBe(Call call, MetadataImage image, String group) {
         Principal caller = call.caller().session().principal();

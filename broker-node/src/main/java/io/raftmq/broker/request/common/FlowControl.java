@@ -56,6 +56,11 @@ public final class FlowControl {
         return quotas.isEmpty() || noWait(call, quotas.receive(drawers(call, topicUid, group)));
     }
 
+    /** Whether a group must move past filtered messages at once, because they count for a backlog limit until then. */
+    public boolean skipsPromptly(long topicUid) {
+        return image.get().hasBacklogLimit(topicUid);
+    }
+
     /** See {@link MetadataImage#isPaused}. */
     public boolean isPaused(long topicUid, String group) {
         return image.get().isPaused(topicUid, group);

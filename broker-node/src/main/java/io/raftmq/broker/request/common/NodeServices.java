@@ -7,6 +7,7 @@ import io.raftmq.broker.config.LiveSettings;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.replica.archive.TierStore;
+import io.raftmq.broker.replica.backlog.BacklogWatch;
 import io.raftmq.broker.replica.disk.SendGate;
 import io.raftmq.broker.replica.host.Quarantine;
 import io.raftmq.broker.replica.runtime.Partitions;
@@ -31,6 +32,7 @@ public record NodeServices(
         TierStore tier,
         Quotas quotas,
         SendGate sendGate,
+        BacklogWatch backlog,
         IntSupplier diskUsedPercent,
         IntSupplier openConnections,
         LongSupplier monotonicNanos) {}

@@ -130,7 +130,8 @@ final class FilteredFetch implements Poll {
             sift(leader, range);
         }
         boolean atEnd = !sifting && (position == machine.endOffset() || limit.stopsAt(position));
-        if (found.isEmpty() && !last && position < range.end() && !(atEnd && !waitsForMore)) {
+        boolean waits = waitsForMore && !(position > request.getOffset() && flow.skipsPromptly(request.getTopicUid()));
+        if (found.isEmpty() && !last && position < range.end() && (waits || !atEnd)) {
             return Attempt.WAITING;
         }
         if (sifting && loading && position == request.getOffset()) {

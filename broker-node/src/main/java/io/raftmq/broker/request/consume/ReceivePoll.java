@@ -155,7 +155,9 @@ final class ReceivePoll implements Poll {
             call.fail(unreadable);
             return Attempt.ANSWERED;
         }
-        Sifting sifting = known != null ? known.sifting(last) : sifts() ? Sifting.nothingKnown() : null;
+        Sifting sifting = known != null
+                ? known.sifting(last || flow.skipsPromptly(request.getTopicUid()))
+                : sifts() ? Sifting.nothingKnown() : null;
         ReceiveLoads loads = leader.archiveReads().isActive() && !StartProbe.is(request)
                 ? new ReceiveLoads(leader.archiveReads())
                 : null;

@@ -1,6 +1,7 @@
 package io.raftmq.broker.request.produce;
 
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.api.InflatedBodies;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.metrics.PartitionCounters;
@@ -9,6 +10,7 @@ import io.raftmq.broker.partition.decide.StateRoom;
 import io.raftmq.broker.partition.model.BatchRefusedException;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.result.Produced;
+import io.raftmq.broker.replica.backlog.BacklogWatch;
 import io.raftmq.broker.replica.disk.SendGate;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
@@ -20,6 +22,7 @@ import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.KeyedPartition;
+import io.raftmq.client.wire.proto.BacklogExcess;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.GatewayRetryRequest;
 import io.raftmq.client.wire.proto.KeyedResult;
@@ -35,6 +38,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
 
     private final PartitionLookup partitions;
     private final SendGate gate;
+    private final BacklogWatch backlog;
     private final FlowControl flow;
     private final BrokerCounters counters;
     private final LongSupplier monotonicNanos;
@@ -42,12 +46,14 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
     ProduceHandler(
             PartitionLookup partitions,
             SendGate gate,
+            BacklogWatch backlog,
             FlowControl flow,
             BrokerCounters counters,
             LongSupplier monotonicNanos) {
         this.partitions = partitions;
         this.flow = flow;
         this.gate = gate;
+        this.backlog = backlog;
         this.counters = counters;
         this.monotonicNanos = monotonicNanos;
     }
@@ -98,19 +104,30 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
         boolean addsState =
                 batch.header().kind() == BatchKind.TIMED || batch.traits().hasDedupe();
         long stateLimit = addsState && !retry ? gate.stateLimit(partition.group()) : StateRoom.UNLIMITED;
+        Topic limited = topic != null && topic.backlogLimit().isOn() && !isExempt(call, request) ? topic : null;
         partition.submit(call, leader -> {
             if (RetryRequests.answer(call, retries, leader) || !isWritable(call, request, batch, leader)) {
                 return;
             }
-            // Charged only by a leader: otherwise the retry of a redirected send would find the quota used up.
-            if (!flow.admitsSend(call, request.getTopicUid(), count, bytes)) {
+            BacklogExcess excess = limited == null ? null : backlog.excess(limited, partition, leader);
+            // Charged only by a leader that takes sends: otherwise a retry would find the quota used up.
+            if (excess == null && !flow.admitsSend(call, request.getTopicUid(), count, bytes)) {
                 return;
             }
             if (topic != null && topic.config().attributes().isLite()) {
                 leader.leader().lite().index(leader.nowMs());
             }
             leader.leader().room().limit(stateLimit);
+            leader.leader().backlog().set(excess);
             Decision<Produced> decision = decide(leader, request, retries, batch, window, owner);
+            if (decision instanceof Decision.Refused<Produced> refused
+                    && leader.leader().backlog().isRefusal(refused)) {
+                counters.backlogRefusals().increment();
+                call.fail(Failures.of(refused.code(), refused.message(), refused.retryAfterMs()).toBuilder()
+                        .setBacklogLimit(true)
+                        .build());
+                return;
+            }
             if (decision instanceof Decision.Done<Produced> done
                     && !done.answer().undecided().isEmpty()) {
                 UndecidedKeys.answer(call, request, count, done.answer(), leader.nowMs());
@@ -134,6 +151,11 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
                         || request.getPartition() == KeyedPartition.of(request.getTimerKey(), topic.firstPartitions()),
                 "the timer key belongs to another partition; if the topic was recreated, send the message again");
         return batch.withTimerKey(request.getTimerKey(), Callers.access(call, partitions.image()));
+    }
+
+    /** Nobody could send a mirrored or salvaged message again, so the backlog limit lets it pass. */
+    private boolean isExempt(Call call, ProduceRequest request) {
+        return request.getAcknowledgedElsewhere() && Callers.isAdministrator(call, partitions.image());
     }
 
     private void count(PartitionCounters partition, BatchKind kind, Produced produced, int count, int bytes) {

@@ -16,7 +16,8 @@ public final class ProduceHandlers {
         BrokerCounters counters = node.counters();
         table.put(
                 ApiKey.PRODUCE,
-                new ProduceHandler(lookup, node.sendGate(), shared.flow(), counters, node.monotonicNanos()));
+                new ProduceHandler(
+                        lookup, node.sendGate(), node.backlog(), shared.flow(), counters, node.monotonicNanos()));
         table.put(ApiKey.CANCEL_TIMER, new CancelTimerHandler(lookup, counters));
         table.put(ApiKey.FIND_TIMERS, new FindTimersHandler(lookup));
         table.put(ApiKey.END_TRANSACTION, new EndTransactionHandler(lookup, counters.transactions()));

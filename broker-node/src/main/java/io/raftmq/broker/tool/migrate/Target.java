@@ -134,6 +134,7 @@ public final class Target implements AutoCloseable {
                     .toPublic();
         }
         ProduceRequest request = ProduceRequest.newBuilder()
+                .setAcknowledgedElsewhere(true)
                 .setInflated(InflatedBodies.needCompression(
                         BatchHeader.read(batch.nioBuffer(), 0).uncompressedSize()))
                 .setTopicUid(topic.uid())

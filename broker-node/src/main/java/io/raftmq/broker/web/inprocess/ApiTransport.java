@@ -116,6 +116,8 @@ final class ApiTransport implements Transport {
                 boolean lasts = failed.code() == ErrorCode.NOT_READY
                         && !isProducers(key)
                         && api.isUnavailable(GroupId.METADATA);
+                // An HTTP client gets its 429 at once, and decides for itself how long to wait.
+                lasts |= failed.failure().getBacklogLimit();
                 reply.completeExceptionally(
                         lasts ? withoutRetry(failed.failure()) : RequestException.answered(failed.failure(), self));
             } else {

@@ -49,6 +49,9 @@ final class Problems {
         problems.checkPartitions(cluster);
         problems.checkDeletions(cluster);
         List<Block.Notice> found = problems.found;
+        GroupNotices.ofBacklogLimits(cluster, excess -> true)
+                .limit(MAX_REFUSALS)
+                .forEach(found::add);
         if (found.isEmpty()) {
             found.add(new Block.Notice(Tone.GOOD, label("problem.none"), Cell.NONE));
         }

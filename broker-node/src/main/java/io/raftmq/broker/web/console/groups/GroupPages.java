@@ -107,6 +107,8 @@ public final class GroupPages {
                 cluster.group(name).orElseThrow(() -> HttpError.notFound("there is no consumer group " + name));
         Backlog backlog = group.backlog();
         Page page = warnUnless(group.complete(), new Page(Section.GROUPS, text(name)));
+        GroupNotices.ofBacklogLimits(cluster, excess -> excess.getGroup().equals(name))
+                .forEach(page::add);
         GroupNotices.of(group, cluster.image()).ifPresent(page::add);
         boolean broadcast = group.registration()
                 .filter(found -> found.mode() == GroupMode.BROADCAST)

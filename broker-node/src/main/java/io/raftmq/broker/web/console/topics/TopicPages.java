@@ -22,6 +22,7 @@ import io.raftmq.broker.web.console.site.Site;
 import io.raftmq.broker.web.console.view.Block;
 import io.raftmq.broker.web.console.view.Button;
 import io.raftmq.broker.web.console.view.Cell;
+import io.raftmq.broker.web.console.view.GroupNotices;
 import io.raftmq.broker.web.console.view.Links;
 import io.raftmq.broker.web.console.view.Page;
 import io.raftmq.broker.web.console.view.Permission;
@@ -136,6 +137,8 @@ public final class TopicPages {
         if (!topic.isComplete()) {
             page.add(new Block.Notice(Tone.WARN, label("figures.incomplete"), Cell.NONE));
         }
+        GroupNotices.ofBacklogLimits(cluster, excess -> excess.getTopic().equals(name))
+                .forEach(page::add);
         Table groups = new Table(
                 "groups",
                 "nav.groups",

@@ -4,9 +4,15 @@ import static io.raftmq.broker.web.console.view.Cell.label;
 import static io.raftmq.broker.web.console.view.Cell.seconds;
 
 import io.raftmq.broker.monitor.stats.Backlog;
+import io.raftmq.broker.monitor.stats.ClusterStats;
 import io.raftmq.broker.monitor.stats.GroupStats;
+import io.raftmq.broker.monitor.stats.NodeStats;
+import io.raftmq.client.doctor.BacklogChecks;
+import io.raftmq.client.wire.proto.BacklogExcess;
 import io.raftmq.meta.model.MetadataImage;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Why a group is behind, for the overview and for the group's page. */
 public final class GroupNotices {
@@ -34,6 +40,22 @@ public final class GroupNotices {
                     "");
         }
         return Optional.empty();
+    }
+
+    /** The groups that make a topic refuse sends. */
+    public static Stream<Block.Notice> ofBacklogLimits(ClusterStats cluster, Predicate<BacklogExcess> wanted) {
+        return BacklogChecks.excesses(cluster.nodes().stream().map(NodeStats::report)).stream()
+                .filter(wanted)
+                .map(excess -> new Block.Notice(
+                        Tone.WARN,
+                        label(
+                                        "problem.backlog",
+                                        excess.getTopic(),
+                                        excess.getGroup(),
+                                        Cell.count(excess.getLag()),
+                                        Cell.count(excess.getLimit()))
+                                .to(Links.group(excess.getGroup())),
+                        label("problem.backlogAdvice")));
     }
 
     /** A badge for lists; nothing for a group that is neither paused nor stuck. */

@@ -85,6 +85,20 @@ class DeclarationsTest {
     }
 
     @Test
+    void aBacklogLimitIsSetRemovedOrRefused() throws Exception {
+        JsonNode on = config("'attributes':'+backlog.limit=1000'");
+        assertThat(TopicDeclaration.read(on, 1, 5).creation().getSettings().getBacklogLimit())
+                .isEqualTo(1_000);
+        assertThat(TopicDeclaration.read(config("'attributes':'-backlog.limit'"), 1, 5)
+                        .change()
+                        .getBacklogLimit())
+                .isEqualTo(-1);
+        assertThatThrownBy(() -> TopicDeclaration.read(on, 1, 4)).hasMessageContaining("feature level 5");
+        assertThatThrownBy(() -> TopicDeclaration.read(config("'attributes':'+backlog.limit=0'"), 1, 5))
+                .hasMessageContaining("positive");
+    }
+
+    @Test
     void dedupeRetriesIsSetRemovedOrRefused() throws Exception {
         JsonNode on = config("'attributes':'+dedupe.retries=true'");
         assertThat(TopicDeclaration.read(on, 1, 4).creation().getSettings().getDedupeRetries())

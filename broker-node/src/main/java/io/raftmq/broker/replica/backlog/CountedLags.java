@@ -1,0 +1,60 @@
+package io.raftmq.broker.replica.backlog;
+
+import io.raftmq.broker.partition.PartitionMachine;
+import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.replica.runtime.LagRule;
+import io.raftmq.broker.replica.runtime.LeaderContext;
+import io.raftmq.broker.replica.runtime.MirrorGroups;
+import io.raftmq.client.wire.proto.GroupLag;
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.client.wire.proto.PartitionLags;
+import io.raftmq.meta.model.BacklogLimit;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Topic;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the lags that count for a backlog limit in one partition, on its loop. */
+final class CountedLags {
+    private CountedLags() {}
+
+    /** @param before the previous reading, by any leader */
+    static List<GroupLag> read(LeaderContext leader, Topic topic, MetadataImage image, @Nullable PartitionLags before) {
+        PartitionMachine machine = leader.machine();
+        Map<String, Long> lags = machine.groups()
+                .lagsOfCommitsSince(
+                        leader.nowMs() - BacklogLimit.ABANDONED_AFTER_MS,
+                        group -> countsByCommits(group, topic, image));
+        for (String group : topic.backlogLimit().groups()) {
+            long lag = machine.groups().lag(group);
+            if (lag >= 0) {
+                lags.put(group, lag);
+            } else if (before != null && LagRule.of(image, topic.uid(), group).countsUnstarted()) {
+                lags.put(group, sinceSubscription(group, machine, before));
+            }
+        }
+        return lags.entrySet().stream()
+                .filter(group -> group.getValue() > 0)
+                .map(TopicLags::lag)
+                .toList();
+    }
+
+    /** Native pull consumers and broadcast members, of whose lives the metadata says nothing. */
+    private static boolean countsByCommits(String name, Topic topic, MetadataImage image) {
+        return image.group(name)
+                .map(group -> group.mode() == GroupMode.BROADCAST
+                        && !group.classic()
+                        && group.subscriptions().containsKey(topic.name()))
+                .orElse(!name.startsWith(MirrorGroups.PREFIX) && !DeadLetterNames.isReader(name));
+    }
+
+    /** A group without a position may be about to start at the end, so the topic's history is not its backlog. */
+    private static long sinceSubscription(String group, PartitionMachine machine, PartitionLags before) {
+        long earlier = before.getGroupsList().stream()
+                .filter(each -> each.getGroup().equals(group))
+                .mapToLong(GroupLag::getLag)
+                .sum();
+        return machine.endOffset() - Math.max(before.getEndOffset() - earlier, machine.logStartOffset());
+    }
+}

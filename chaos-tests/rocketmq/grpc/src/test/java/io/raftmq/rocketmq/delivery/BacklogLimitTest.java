@@ -1,0 +1,367 @@
+package io.raftmq.rocketmq.delivery;
+
+import static io.raftmq.rocketmq.grpc.Fixture.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftmq.client.Admin;
+import io.raftmq.client.DeadLetterFilter;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.Message;
+import io.raftmq.client.Producer;
+import io.raftmq.client.ProducerOptions;
+import io.raftmq.client.PullConsumer;
+import io.raftmq.client.PullConsumerOptions;
+import io.raftmq.client.PushConsumerOptions;
+import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.SendReceipt;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.TopicPartition;
+import io.raftmq.client.Transaction;
+import io.raftmq.client.TransactionDecision;
+import io.raftmq.client.TransactionProducerOptions;
+import io.raftmq.rocketmq.Broker;
+import io.raftmq.rocketmq.grpc.ClientSettings;
+import io.raftmq.rocketmq.grpc.Fixture;
+import io.raftmq.simulation.Simulation;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A topic's backlog limit with real clients. Its promises are about time, so these tests need virtual time. */
+@Execution(ExecutionMode.SAME_THREAD)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class BacklogLimitTest {
+    private static final int LIMIT = 10;
+    private static final int SETTLE_MS = 2_000;
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static Broker broker;
+    private static Site site;
+    private static RaftMqClient client;
+    private static Admin admin;
+    private static Producer producer;
+
+    private String topic = Site.name("limited");
+    private String group = Site.name("lagging");
+
+    @BeforeAll
+    static void start() throws Exception {
+        assumeTrue(Simulation.isActive());
+        broker = Broker.start("backlog-limit", 3);
+        site = new Site(broker);
+        client = site.nativeClient();
+        admin = client.admin();
+        producer = client.producer();
+    }
+
+    @AfterAll
+    static void stop() {
+        try (Broker nodes = broker;
+                Site clients = site) {
+            broker = null;
+        }
+    }
+
+    @Test
+    void theGuidesExample() throws Exception {
+        topic = "orders";
+        group = "billing";
+        String guide = Files.readString(Path.of("../../../docs/semantics/backlog.md"));
+        site.createTopic(topic);
+        String command = guide.lines()
+                .filter(line -> line.startsWith("    raftmq topic"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(broker.raftmq(command.substring("    raftmq ".length()).split(" ")))
+                .contains("backlog limit 1000");
+        try (var unused = Library.CLASSIC.start(site, member("*", body -> true))) {
+            await(
+                    "a member",
+                    () -> !admin.describeGroup(group).orElseThrow().members().isEmpty());
+            Thread.sleep(SETTLE_MS);
+        }
+        site.classicClient()
+                .send(IntStream.range(0, 1_001).mapToObj(i -> classic()).toList());
+        Thread.sleep(SETTLE_MS);
+
+        assertThatThrownBy(() -> site.classicClient().send(classic()))
+                .rootCause()
+                .isInstanceOfSatisfying(MQBrokerException.class, busy -> {
+                    assertThat(busy.getResponseCode()).isEqualTo(2);
+                    assertThat(guide).contains(busy.getErrorMessage());
+                });
+        assertThat(findings("backlog-limit"))
+                .singleElement()
+                .satisfies(problem -> assertThat(guide).contains(problem));
+
+        broker.raftmq("topic", "alter", topic, "--backlog-limit", "none");
+        Thread.sleep(SETTLE_MS);
+        site.classicClient().send(classic());
+        assertThat(findings("backlog-limit")).isEmpty();
+    }
+
+    @Test
+    void everyProtocolAndToolNamesTheGroup() throws Exception {
+        create(3);
+        subscribe().close();
+        exceed(3);
+        String reason = "group " + group + " lags by 11 messages";
+
+        assertThat(post())
+                .matches(response ->
+                        response.statusCode() == 429 && response.body().contains(reason));
+        try (var grpc = Fixture.PROVIDER
+                .newProducerBuilder()
+                .setClientConfiguration(
+                        ClientSettings.grpc(site.grpcEndpoints()).build())
+                .build()) {
+            assertThatThrownBy(() -> grpc.send(Fixture.PROVIDER
+                            .newMessageBuilder()
+                            .setTopic(topic)
+                            .setBody(new byte[1])
+                            .build()))
+                    .hasMessageContainingAll("42900", reason);
+        }
+        try (Producer hurried = client.producer(
+                ProducerOptions.builder().deliveryTimeout(Duration.ofSeconds(2)).build())) {
+            for (var sent : sendInOrder(hurried)) {
+                assertThatThrownBy(sent::join)
+                        .cause()
+                        .hasMessageContaining(reason)
+                        .isInstanceOfSatisfying(
+                                RaftMqException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.QUOTA_EXCEEDED));
+            }
+        }
+        site.classicClient().sendOneway(classic());
+        await(
+                "the report of the one-way send",
+                () -> findings("refused-client").toString().contains(reason));
+        assertThat(stored()).isEqualTo(LIMIT + 1);
+
+        for (String page : List.of("/", "/topics/" + topic, "/groups/" + group)) {
+            await(page, () -> send(request(page)).body().contains(reason));
+        }
+        assertThat(send(request("/metrics")).body())
+                .contains("raftmq_backlog_excess_messages{group=\"" + group + "\",topic=\"" + topic + "\"} 1.0");
+        assertThat(send(request("/api/v1/topics/" + topic)).body()).containsPattern("\"backlogLimit\": ?10\\b");
+        assertThat(send(request("/api/v1/topics/" + topic)
+                                .method("PATCH", HttpRequest.BodyPublishers.ofString("{\"backlogLimit\":-1}")))
+                        .body())
+                .containsPattern("\"backlogLimit\": ?-1");
+    }
+
+    @Test
+    void whatWasAcceptedPassesAndWaitingSendsKeepTheirOrder() throws Exception {
+        create(1);
+        try (SimpleConsumer consumer = subscribe();
+                var transactions = client.transactionProducer(
+                        TransactionProducerOptions.builder("shop").topic(topic).build(),
+                        check -> TransactionDecision.UNKNOWN)) {
+            Transaction open = transactions.begin(List.of(message().build()));
+            producer.send(message().delay(Duration.ofSeconds(3)).build());
+            var cancelled = producer.send(message().delay(Duration.ofHours(1)).build());
+            Message keyed = message().dedupeKey("once").build();
+            producer.send(keyed);
+            for (int i = 0; i < LIMIT; i++) {
+                producer.send(message().build());
+            }
+            assertThat(post().statusCode()).as("one partition's limit is exact").isEqualTo(429);
+
+            open.commit();
+            assertThat(producer.send(keyed).duplicate()).isTrue();
+            assertThat(admin.cancelTimer(cancelled.messageId())).isTrue();
+            await("the timer and the commit", () -> stored() == LIMIT + 3);
+            consumer.reject(
+                    consumer.receive(1, Fixture.LONG, Duration.ofSeconds(5)).get(0), "poison");
+            assertThat(admin.resendDeadLetters(group, DeadLetterFilter.all())).isOne();
+
+            var waiting = sendInOrder(producer);
+            Thread.sleep(SETTLE_MS);
+            assertThat(waiting).noneMatch(CompletableFuture::isDone);
+            await("the waiting sends", () -> {
+                consumer.receive(32, Fixture.LONG, Duration.ZERO).forEach(consumer::ack);
+                return waiting.stream().allMatch(CompletableFuture::isDone);
+            });
+            assertThat(waiting.stream().map(sent -> sent.join().offset())).isSorted();
+            assertThat(stored()).isEqualTo(LIMIT + 3 + waiting.size());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aPausedGroupStopsSendsUntilItCatchesUpAndFilteredMessagesDoNot(Library library) throws Exception {
+        create(1);
+        AtomicInteger consumed = new AtomicInteger();
+        try (var unused = library.start(site, member("wanted", body -> consumed.incrementAndGet() > 0))) {
+            producer.send(message().build());
+            await("the first message", () -> consumed.get() > 0);
+            Thread.sleep(SETTLE_MS);
+            for (int i = 0; i < LIMIT + 4; i++) {
+                assertThat(post().statusCode()).as("untagged message %d", i).isLessThan(300);
+                Thread.sleep(200);
+            }
+            awaitNoLag();
+            admin.pauseGroup(group);
+            Thread.sleep(SETTLE_MS);
+            exceed(1);
+            assertThat(post().statusCode()).isEqualTo(429);
+            admin.resumeGroup(group);
+            awaitNoLag();
+            Thread.sleep(500);
+            assertThat(post().statusCode()).isLessThan(300);
+        }
+    }
+
+    @Test
+    void aPullGroupCountsByItsCommitsAndIsNamedWithoutItsNamespace() throws Exception {
+        topic = "prod%audit";
+        create(1);
+        try (PullConsumer pull = client.pullConsumer(
+                PullConsumerOptions.builder().group("prod%export").build())) {
+            pull.assignTopic(topic);
+            pull.commit(Map.of(new TopicPartition(topic, 0), 0L));
+            exceed(1);
+            assertThat(post().body())
+                    .contains("group export lags by 11 messages in topic audit", "describe prod%export");
+        }
+    }
+
+    @Test
+    void aBroadcastMemberCountsByItsCommits() throws Exception {
+        create(1);
+        try (var unused = Library.startNative(
+                PushConsumerOptions.builder(group).broadcast("cache-1"), site, member("*", body -> true))) {
+            Thread.sleep(SETTLE_MS);
+        }
+        exceed(1);
+        assertThat(post().body()).contains("group " + group + " lags");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aNewLeaderGoesOnRefusing() throws Exception {
+        create(3);
+        subscribe().close();
+        exceed(3);
+        int leader = admin.describeCluster().metaLeader();
+        broker.kill(leader);
+        try (Producer waiting = client.producer(ProducerOptions.builder()
+                .deliveryTimeout(Duration.ofSeconds(15))
+                .build())) {
+            IntStream.range(0, 3)
+                    .mapToObj(i -> waiting.sendAsync(message().partition(i).build()))
+                    .toList()
+                    .forEach(sent ->
+                            assertThatThrownBy(sent::join).hasMessageContaining("group " + group + " lags by 11"));
+        }
+        assertThat(stored()).isEqualTo(LIMIT + 1);
+    }
+
+    @AfterEach
+    void deleteTopic() {
+        admin.deleteTopic(topic);
+    }
+
+    private void create(int partitions) {
+        broker.raftmq("topic", "create", topic, "--partitions=" + partitions, "--backlog-limit=" + LIMIT);
+    }
+
+    private SimpleConsumer subscribe() throws InterruptedException {
+        SimpleConsumer consumer = client.simpleConsumer(
+                SimpleConsumerOptions.builder(group).subscribe(topic).build());
+        assertThat(consumer.receive(1, Fixture.LONG, Duration.ZERO)).isEmpty();
+        Thread.sleep(SETTLE_MS);
+        return consumer;
+    }
+
+    private Member member(String tags, Predicate<String> listener) throws Exception {
+        return new Member(site.declare(group, 1), Map.of(topic, tags), Site.name("member"), listener);
+    }
+
+    private void exceed(int partitions) throws InterruptedException {
+        for (int i = 0; i <= LIMIT; i++) {
+            producer.send(message().partition(i % partitions).build());
+        }
+        Thread.sleep(500);
+    }
+
+    /** Several batches, of which some are in flight together and some wait behind them. */
+    private List<CompletableFuture<SendReceipt>> sendInOrder(Producer sender) throws InterruptedException {
+        List<CompletableFuture<SendReceipt>> sent = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            sent.add(sender.sendAsync(
+                    message().messageGroup("order-17").body(new byte[300_000]).build()));
+            Thread.sleep(i < 4 ? 0 : 10);
+        }
+        return sent;
+    }
+
+    private void awaitNoLag() throws Exception {
+        await("no lag", () -> admin.groupProgress(group, topic).stream().allMatch(each -> each.lag() == 0));
+    }
+
+    private long stored() {
+        return admin.groupProgress(group, topic).stream()
+                .mapToLong(each -> each.endOffset())
+                .sum();
+    }
+
+    private List<String> findings(String check) {
+        return admin.diagnose().findings().stream()
+                .filter(finding -> finding.check().equals(check))
+                .map(finding -> finding.problem())
+                .filter(problem -> problem.contains(topic))
+                .toList();
+    }
+
+    private Message.Builder message() {
+        return Message.builder(topic).tag("wanted").body("order");
+    }
+
+    private org.apache.rocketmq.common.message.Message classic() {
+        return new org.apache.rocketmq.common.message.Message(topic, new byte[1]);
+    }
+
+    private HttpResponse<String> post() throws Exception {
+        return send(request("/api/v1/topics/" + topic.replace("%", "%25") + "/messages")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"body\":\"order\"}")));
+    }
+
+    private static HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(
+                        URI.create("http://" + site.httpAddresses().get(0) + path))
+                .header("Content-Type", "application/json")
+                .timeout(Duration.ofSeconds(5));
+    }
+
+    private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+        return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+}

@@ -1,0 +1,90 @@
+package io.raftmq.meta.state;
+
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.meta.model.BacklogLimit;
+import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.LimitedTopics;
+import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Topic;
+import io.raftmq.meta.proto.MetaRecord;
+import io.raftmq.meta.record.TopicValues;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Decides which groups count for each topic's backlog limit. The result is replicated, because a new leader could not tell a group
+ * whose consumers are restarting from an abandoned one. It starts the time of the stored groups again.
+ */
+final class BacklogGroups {
+    private final LimitedTopics limited = new LimitedTopics();
+
+    /** By topic and group, when it last had a member. */
+    private final Map<String, Map<String, Long>> lastSeen = new HashMap<>();
+
+    List<MetaRecord> due(MetadataImage image, GroupMembers members, long now) {
+        Map<String, Topic> topics = limited.in(image);
+        lastSeen.keySet().retainAll(topics.keySet());
+        if (topics.isEmpty()) {
+            return List.of();
+        }
+        members.uses()
+                .forEach((name, use) -> image.group(name).ifPresent(group -> {
+                    // Classic pull consumers report no subscriptions; their commits add the topics.
+                    boolean liveClassic = group.classic() && members.groups().contains(name);
+                    for (String topic : group.subscriptions().keySet()) {
+                        if (topics.containsKey(topic)) {
+                            (liveClassic ? OptionalLong.of(now) : use.lastUse(topic))
+                                    .ifPresent(at -> seenIn(topic).merge(name, at, Math::max));
+                        }
+                    }
+                }));
+        List<MetaRecord> records = new ArrayList<>();
+        for (Topic topic : topics.values()) {
+            List<String> groups = counted(topic, image, now);
+            if (!groups.equals(topic.backlogLimit().groups())) {
+                MetaRecord.Builder record = MetaRecord.newBuilder();
+                record.getTopicConfiguredBuilder()
+                        .setUid(topic.uid())
+                        .setConfig(TopicValues.of(topic.config()).toBuilder()
+                                .clearBacklogGroups()
+                                .addAllBacklogGroups(groups));
+                records.add(record.build());
+            }
+        }
+        return records;
+    }
+
+    private Map<String, Long> seenIn(String topic) {
+        return lastSeen.computeIfAbsent(topic, name -> new TreeMap<>());
+    }
+
+    private List<String> counted(Topic topic, MetadataImage image, long now) {
+        List<String> stored = topic.backlogLimit().groups();
+        Map<String, Long> seen = seenIn(topic.name());
+        stored.forEach(group -> seen.putIfAbsent(group, now));
+        seen.values().removeIf(at -> now - at >= BacklogLimit.ABANDONED_AFTER_MS);
+        seen.keySet()
+                .removeIf(name -> image.group(name)
+                        .filter(group -> mayCount(group, topic))
+                        .isEmpty());
+        return Stream.concat(stored.stream().filter(seen::containsKey), seen.keySet().stream())
+                .distinct()
+                .limit(BacklogLimit.MAX_GROUPS)
+                .sorted()
+                .toList();
+    }
+
+    /** The members of a broadcast group are abandoned one by one, which only the partitions can tell. */
+    private static boolean mayCount(ConsumerGroup group, Topic topic) {
+        return group.mode() != GroupMode.BROADCAST && group.subscriptions().containsKey(topic.name());
+    }
+
+    void forgive(long pausedMs) {
+        lastSeen.values().forEach(groups -> groups.replaceAll((group, at) -> at + pausedMs));
+    }
+}
