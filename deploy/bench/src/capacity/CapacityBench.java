@@ -52,6 +52,7 @@ public final class CapacityBench {
             case "dead-letters" -> new DeadLetters();
             case "parked" -> new Parked();
             case "groups" -> new Groups();
+            case "lite" -> new Lite();
             default -> throw new IllegalArgumentException("unknown benchmark " + name);
         };
     }
@@ -73,14 +74,12 @@ public final class CapacityBench {
     private void fillAndMeasure(long from, long to) throws Exception {
         try (Session loaded = new Session(nodes, TOPIC, timeout);
                 Session control = new Session(nodes, "control-" + to, timeout)) {
+            load.prepare(loaded);
             healthy.round(loaded, 1);
             long start = System.nanoTime();
             load.fill(loaded, from, to);
             print("  filling          %.1f s, %,.0f a second", secondsSince(start), (to - from) / secondsSince(start));
-            Healthy.Rates rates = healthy.compare(loaded, control, turns);
-            print(
-                    "  healthy traffic  %.2f of the control (%,.0f and %,.0f messages a second; pairs from %.2f to %.2f)",
-                    rates.loaded() / rates.control(), rates.loaded(), rates.control(), rates.lowest(), rates.highest());
+            load.measure(healthy, loaded, control, turns);
             control.admin.deleteTopic(control.name);
         }
         printFootprint("before restart");
@@ -119,7 +118,7 @@ public final class CapacityBench {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    private static void print(String format, Object... values) {
+    static void print(String format, Object... values) {
         System.out.println(String.format(Locale.ROOT, format, values));
     }
 }

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /** Compares traffic on the loaded partition with the same traffic on a new one, in turns of alternating order. */
 final class Healthy {
@@ -16,7 +17,13 @@ final class Healthy {
     private long sent;
 
     /** Messages per second over all turns, and the lowest and highest ratio within a pair of turns. */
-    record Rates(double loaded, double control, double lowest, double highest) {}
+    record Rates(double loaded, double control, double lowest, double highest) {
+        void print(String title) {
+            CapacityBench.print(
+                    "  %-16s %.2f of the control (%,.0f and %,.0f messages a second; pairs from %.2f to %.2f)",
+                    title, loaded / control, loaded, control, lowest, highest);
+        }
+    }
 
     private record Turn(long messages, long nanos) {
         Turn plus(Turn other) {
@@ -32,16 +39,17 @@ final class Healthy {
         this.load = load;
     }
 
-    Rates compare(Session loaded, Session control, int pairs) {
-        turn(control); // warm-up
-        turn(loaded);
+    /** @param round is repeated during a turn, and returns its number of messages */
+    static Rates compare(Session loaded, Session control, int pairs, ToLongFunction<Session> round) {
+        turn(control, round); // warm-up
+        turn(loaded, round);
         Turn allLoaded = new Turn(0, 0);
         Turn allControl = new Turn(0, 0);
         List<Double> ratios = new ArrayList<>();
         for (int pair = 0; pair < pairs; pair++) {
             Map<Session, Turn> turns = new HashMap<>();
             for (Session each : pair % 2 == 0 ? List.of(loaded, control) : List.of(control, loaded)) {
-                turns.put(each, turn(each));
+                turns.put(each, turn(each, round));
             }
             allLoaded = allLoaded.plus(turns.get(loaded));
             allControl = allControl.plus(turns.get(control));
@@ -57,12 +65,17 @@ final class Healthy {
         session.consume(count);
     }
 
-    private Turn turn(Session session) {
+    long round(Session session) {
+        round(session, ROUND);
+        return ROUND;
+    }
+
+    private static Turn turn(Session session, ToLongFunction<Session> round) {
         long start = System.nanoTime();
-        long before = sent;
+        long messages = 0;
         while (System.nanoTime() - start < TURN_NANOS) {
-            round(session, ROUND);
+            messages += round.applyAsLong(session);
         }
-        return new Turn(sent - before, System.nanoTime() - start);
+        return new Turn(messages, System.nanoTime() - start);
     }
 }

@@ -7,12 +7,20 @@ import java.util.stream.LongStream;
 interface Load {
     long fullSize();
 
-    /** Adds the items from {@code from} up to {@code to}, and leaves the session's group with nothing to receive. */
+    /** Changes settings of the loaded topic, before anything is sent to it. */
+    default void prepare(Session session) {}
+
+    /** Adds the items from {@code from} up to {@code to}, and leaves the session's group with nothing to receive if it is measured. */
     void fill(Session session, long from, long to) throws Exception;
 
     /** Makes a message of the healthy traffic use the feature that is loaded. No number occurs twice. */
     default Message.Builder healthy(Message.Builder message, long number) {
         return message;
+    }
+
+    /** Compares traffic on the two partitions, and prints the result. */
+    default void measure(Healthy healthy, Session loaded, Session control, int turns) {
+        Healthy.compare(loaded, control, turns, healthy::round).print("healthy traffic");
     }
 
     /** Throws unless the state is in force, and otherwise says what it checked. */

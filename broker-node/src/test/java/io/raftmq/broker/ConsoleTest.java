@@ -2,6 +2,7 @@ package io.raftmq.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.broker.gateway.grpc.proto.ClientType;
 import io.raftmq.broker.gateway.remoting.codec.Command;
@@ -343,6 +344,22 @@ class ConsoleTest {
             act("group-retention", "group", name, "dead-letter-retention", "7d");
         }
         admin.deleteTopic(name);
+    }
+
+    @Test
+    void aLiteTopicIsShownAndReset() throws Exception {
+        admin.createTopic("dialogs", 1, TopicSettings.defaults());
+        admin.setLiteTopics("dialogs", true);
+        admin.alterLiteSettings("dialogs", LiteGroupSettings.boundTo("dialogs"));
+        producer.send(Message.builder("dialogs").body("1").messageGroup("a").build());
+        try (SimpleConsumer other = consumer("dialogs", "dialogs")) {
+            assertThatThrownBy(() -> receive(other, 1)).hasMessageContaining("lite");
+        }
+        awaitPage("/groups/dialogs", "/groups/dialogs/lite");
+        assertThat(page("/groups/dialogs/lite?name=a")).contains("No member subscribes", "group-reset-lite");
+        act("group-reset-lite", "group", "dialogs", "name", "a", "to", "latest", "confirm", "a");
+        assertThat(admin.describeLiteTopic("dialogs", "a").offset()).isOne();
+        admin.deleteTopic("dialogs");
     }
 
     @Test

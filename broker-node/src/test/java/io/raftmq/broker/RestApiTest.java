@@ -171,6 +171,14 @@ class RestApiTest {
                 .text("/id");
         RestContract contract =
                 new RestContract(api, id, held, receive("guards", "guarded").text("/messages/0/receipt"));
+        ok("POST /topics", "{'name': 'dialogs', 'partitions': 1, 'lite': true}");
+        ok("PATCH /groups/sessions", "{'liteBindTopic': 'dialogs'}");
+        ok("POST /topics/dialogs/messages", "{'body': 'x', 'liteTopic': 'fresh'}");
+        refused(409, "WRONG_GROUP_MODE", "POST /groups/sessions/receive", "{'topic': 'dialogs', 'wait': '1m'}");
+        assertThat(ok("GET /groups/sessions/lite?name=fresh").text("/lag")).isEqualTo("1");
+        assertThat(ok("POST /groups/sessions/reset-lite", "{'name': 'fresh', 'to': 'latest'}")
+                        .text("/lag"))
+                .isEqualTo("0");
         ok("POST /nodes/1/scrub", "{'rate': '100MiB'}");
         awaitCompleteStatistics();
         contract.checkPermissions();

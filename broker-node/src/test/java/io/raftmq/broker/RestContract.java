@@ -43,7 +43,7 @@ final class RestContract {
     private final Map<String, String> samples;
     private final String heldId;
 
-    /** The topic "guarded" has a message with that id and receipt, which the group "guards" has received. */
+    /** The topic "guarded" has a message with that id and receipt, which the group "guards" has received. "sessions" is a lite group. */
     RestContract(RestClient api, String id, String heldId, String receipt) {
         this.api = api;
         this.heldId = heldId;
@@ -134,7 +134,8 @@ final class RestContract {
                 .matcher(operation.pattern())
                 .replaceAll(name ->
                         operation.pattern().matches("/(timers|transactions)/.*") ? heldId : samples.get(name.group(1)));
-        String line = operation.method() + " " + path;
+        String line = operation.method() + " "
+                + (operation.id().endsWith("LiteTopic") ? path.replace("guards", "sessions") : path);
         if (Set.of("GET", "DELETE").contains(operation.method())
                 || operation.id().equals("sendRaw")) {
             return api.call(
@@ -165,7 +166,7 @@ final class RestContract {
                     case "ack" -> Map.of("receipts", List.of(samples.get("receipt")));
                     case "claimStore" -> Map.of("store", "/mnt/tier");
                     case "trimTopic" -> Map.of("before", "latest");
-                    case "resetOffset" -> Map.of("to", "earliest");
+                    case "resetOffset", "resetLiteTopic" -> Map.of("to", "earliest");
                     case "movePartition" -> Map.of("to", List.of(1));
                     case "transferLeader" -> Map.of("to", 1);
                     case "resendDeadLetters", "deleteDeadLetters" -> Map.of("all", true);

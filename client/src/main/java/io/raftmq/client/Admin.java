@@ -308,6 +308,29 @@ public interface Admin {
     }
 
     /**
+     * Returns a group's position in one lite topic, and who subscribes to it. An unused name has no messages.
+     *
+     * @throws RaftMqException UNKNOWN_GROUP; WRONG_GROUP_MODE unless the group's members subscribe to lite topics
+     */
+    default LiteTopicDescription describeLiteTopic(String group, String liteTopic) {
+        throw new UnsupportedOperationException("describeLiteTopic");
+    }
+
+    /**
+     * Moves a group's position in one lite topic, and returns the new offset. Its subscribers continue from there.
+     *
+     * @throws RaftMqException as {@link #describeLiteTopic}; UNKNOWN_GROUP also before the group's first consumer
+     */
+    default long resetLiteTopic(String group, String liteTopic, StartFrom to) {
+        throw new UnsupportedOperationException("resetLiteTopic");
+    }
+
+    /** As {@link #resetLiteTopic(String, String, StartFrom)}, to an offset of the lite topic's partition. */
+    default long resetLiteTopic(String group, String liteTopic, long offset) {
+        throw new UnsupportedOperationException("resetLiteTopic");
+    }
+
+    /**
      * Returns the offsets, sizes and consumer groups of the partitions of some topics. A partition without a leader is
      * waited for only briefly. For administrators.
      *

@@ -10,6 +10,7 @@ import io.raftmq.client.wire.proto.ClaimBatchRequest;
 import io.raftmq.client.wire.proto.ClaimRequest;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.CommitOffsetRequest;
+import io.raftmq.client.wire.proto.DescribeLiteRequest;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
 import io.raftmq.client.wire.proto.SkipMessageRequest;
@@ -166,6 +167,7 @@ final class ApiRules {
         group(ApiKey.COMMIT_OFFSET, CommitOffsetRequest::getTopicUid, CommitOffsetRequest::getGroup);
         rule(ApiKey.GROUP_LEDGER, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
         rule(ApiKey.FETCH_OFFSET, (q, asked) -> asked.toConsume(q.getTopicUid(), q.getGroup(), q.getDeadLettersOf()));
+        group(ApiKey.DESCRIBE_LITE, DescribeLiteRequest::getTopicUid, DescribeLiteRequest::getGroup);
         group(ApiKey.RESET_OFFSET, ResetOffsetRequest::getTopicUid, ResetOffsetRequest::getGroup);
         group(ApiKey.SKIP_MESSAGE, SkipMessageRequest::getTopicUid, SkipMessageRequest::getGroup);
         rule(ApiKey.RECEIVE, (q, asked) -> {

@@ -105,6 +105,8 @@ class ApiRulesTest {
                         "SUBSCRIBE.released.topic_uid",
                         // Grants cover the parent topic, with all its lite topics.
                         "SYNC_LITE.lite_topics",
+                        "DESCRIBE_LITE.lite_topic",
+                        "RESET_OFFSET.lite_topic",
                         // Only a position in the list of the groups that the user may see.
                         "TRACE_MESSAGE.after_group");
     }

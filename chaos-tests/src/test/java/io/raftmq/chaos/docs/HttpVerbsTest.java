@@ -41,6 +41,8 @@ final class HttpVerbsTest {
             group reset-offset   = POST /groups/{group}/reset-offset
             group skip           = POST /groups/{group}/skip
             group current        = GET /groups/{group}/current
+            group lite           = GET /groups/{group}/lite
+            group reset-lite     = POST /groups/{group}/reset-lite
             group skip-message   = POST /groups/{group}/skip-message
             group pause          = POST /groups/{group}/pause
             group resume         = POST /groups/{group}/resume

@@ -18,6 +18,7 @@ import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.LiteGroupSettings;
+import io.raftmq.client.LiteTopicDescription;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageTrace;
@@ -83,6 +84,7 @@ public final class ClusterAdmin implements Admin {
     private final LiteSettingsCalls liteSettings;
     private final CurrentMessageCalls current;
     private final OffsetResets resets;
+    private final LiteCalls lite;
     private final GroupCopies copies;
     private final DeadLetterCalls deadLetters;
     private final TransactionCalls transactions;
@@ -111,6 +113,7 @@ public final class ClusterAdmin implements Admin {
         this.groups = new GroupCalls(metadata, topics, new OffsetCalls(leaders, patience));
         this.liteSettings = new LiteSettingsCalls(metadata, topics, groups);
         this.current = new CurrentMessageCalls(topics, groups, leaders, patience);
+        this.lite = new LiteCalls(topics, groups, leaders, patience);
         this.resets = new OffsetResets(topics, groups, leaders, patience);
         this.copies = new GroupCopies(groups, topics, metadata, leaders, patience);
         this.deadLetters = new DeadLetterCalls(topics, leaders, patience, maxListedBytes);
@@ -425,6 +428,21 @@ public final class ClusterAdmin implements Admin {
     @Override
     public boolean skipMessage(String group, MessageId id) {
         return current.skip(group, id);
+    }
+
+    @Override
+    public LiteTopicDescription describeLiteTopic(String group, String liteTopic) {
+        return lite.describe(group, liteTopic);
+    }
+
+    @Override
+    public long resetLiteTopic(String group, String liteTopic, StartFrom to) {
+        return resets.resetLite(group, lite.home(group, liteTopic), liteTopic, to);
+    }
+
+    @Override
+    public long resetLiteTopic(String group, String liteTopic, long offset) {
+        return resets.resetLite(group, lite.home(group, liteTopic), liteTopic, offset);
     }
 
     @Override

@@ -52,7 +52,7 @@ final class OffsetResets {
         requireBegun(group, topic);
         Map<TopicPartition, Long> offsetsNow = new LinkedHashMap<>();
         for (TopicPartition partition : topics.partitions(topic)) {
-            offsetsNow.put(partition, move(group, partition, to));
+            offsetsNow.put(partition, move(request(group, partition), partition, to));
         }
         return offsetsNow;
     }
@@ -60,13 +60,25 @@ final class OffsetResets {
     long reset(String group, TopicPartition partition, StartFrom to) {
         requirePast(to);
         requireBegun(group, partition.topic());
-        return move(group, partition, to);
+        return move(request(group, partition), partition, to);
     }
 
     long reset(String group, TopicPartition partition, long offset) {
         requireBegun(group, partition.topic());
         requireOffset(progress(group, partition), offset);
         return send(partition, request(group, partition).setOffset(offset));
+    }
+
+    long resetLite(String group, TopicPartition partition, String liteTopic, StartFrom to) {
+        requirePast(to);
+        requireBegun(group, partition.topic());
+        return move(request(group, partition).setLiteTopic(liteTopic), partition, to);
+    }
+
+    long resetLite(String group, TopicPartition partition, String liteTopic, long offset) {
+        requireBegun(group, partition.topic());
+        requireOffset(progress(group, partition), offset);
+        return send(partition, request(group, partition).setLiteTopic(liteTopic).setOffset(offset));
     }
 
     List<OffsetMove> preview(String group, String topic, StartFrom to) {
@@ -169,8 +181,7 @@ final class OffsetResets {
                 .anyMatch(answer -> !answer.hasShared() && answer.getOffset() >= 0);
     }
 
-    private long move(String group, TopicPartition partition, StartFrom to) {
-        ResetOffsetRequest.Builder request = request(group, partition);
+    private long move(ResetOffsetRequest.Builder request, TopicPartition partition, StartFrom to) {
         Instant time = to.time();
         switch (to.kind()) {
             case EARLIEST -> request.setEarliest(true);

@@ -288,6 +288,29 @@ final class GroupCommand {
         });
     }
 
+    @Command(description = "Shows a group's position in one lite topic, and its subscribers.")
+    int lite(
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
+            @Parameters(paramLabel = "NAME", description = "Lite topic") String name) {
+        return root.show(admin -> Positions.liteTopic(admin.describeLiteTopic(group, name)));
+    }
+
+    @Command(
+            name = "reset-lite",
+            description = "Resets a group's position in one lite topic. Its subscribers resume from there.")
+    int resetLite(
+            @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
+            @Parameters(paramLabel = "NAME", description = "Lite topic") String name,
+            @Option(
+                            names = "--to",
+                            required = true,
+                            paramLabel = "earliest|latest|TIME|OFFSET",
+                            description = "New position: TIME has the form 2026-01-31T12:00:00Z")
+                    String to) {
+        Position position = Positions.litePosition(root, to);
+        return root.show(admin -> Positions.liteTopic(GroupOps.resetLite(admin, group, name, position)));
+    }
+
     @Command(name = "clone", description = "Creates a group that starts at another group's current position.")
     int copy(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String source,

@@ -2,6 +2,7 @@ package io.raftmq.client.cli;
 
 import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupDescription;
+import io.raftmq.client.LiteTopicDescription;
 import io.raftmq.client.OffsetMove;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
@@ -10,6 +11,7 @@ import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.ops.GroupOps;
 import io.raftmq.client.ops.Position;
 import io.raftmq.client.ops.json.GroupJson;
+import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.text.Times;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -50,6 +52,25 @@ final class Positions {
         }
         return Shown.of(
                 table + (dryRun ? "\ndry run: nothing was changed" : ""), GroupJson.OFFSET_MOVE.jsonArray(resets));
+    }
+
+    static Position litePosition(RootCommand root, String text) {
+        return Position.parseLite(text, time -> time(root, time), OPTION);
+    }
+
+    static Shown liteTopic(LiteTopicDescription lite) {
+        Table table = new Table("TOPIC", "PARTITION", "OFFSET", "END", "MESSAGES", "LAG", "OUTSTANDING")
+                .row(
+                        lite.partition().topic(),
+                        lite.partition().partition(),
+                        lite.offset(),
+                        lite.endOffset(),
+                        lite.messages(),
+                        lite.lag(),
+                        lite.outstanding());
+        String subscribers =
+                lite.subscribers().isEmpty() ? "none" : Printable.line(String.join(", ", lite.subscribers()));
+        return Shown.of(table + "\nsubscribers: " + subscribers, GroupJson.LITE_TOPIC.json(lite));
     }
 
     static Shown copied(List<GroupCopy> copies) {

@@ -12,6 +12,7 @@ import io.raftmq.client.GroupDescription.Progress;
 import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.LiteGroupSettings;
+import io.raftmq.client.LiteTopicDescription;
 import io.raftmq.client.OffsetMove;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.StartFrom;
@@ -121,6 +122,17 @@ public final class GroupOps {
         return dryRun
                 ? previewed(List.of(admin.previewReset(group, at, start)))
                 : apply(admin, group, topic, () -> Map.of(at, admin.resetOffset(group, at, start)));
+    }
+
+    /** Resets one lite topic, and describes it afterwards. */
+    public static LiteTopicDescription resetLite(Admin admin, String group, String liteTopic, Position to) {
+        StartFrom start = to.start();
+        if (start == null) {
+            admin.resetLiteTopic(group, liteTopic, to.offset());
+        } else {
+            admin.resetLiteTopic(group, liteTopic, start);
+        }
+        return admin.describeLiteTopic(group, liteTopic);
     }
 
     public static Warned<List<Reset>> skip(Admin admin, String group, String topic, boolean dryRun) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Where a reset moves a group.
  *
  * @param partition null for all partitions
- * @param start null if the position is {@code offset}, which needs a partition
+ * @param start null if the position is {@code offset}, which needs a partition or a lite topic
  */
 public record Position(
         @Nullable Integer partition, @Nullable StartFrom start, long offset) {
@@ -34,6 +34,13 @@ public record Position(
                     "is not an offset; with " + naming.formatted("partition") + ", " + naming.formatted("to")
                             + " takes a number");
         }
+    }
+
+    /** The same for a lite topic, which lies in one partition. */
+    public static Position parseLite(String text, Function<String, Instant> times, String naming) {
+        return text.matches("[0-9]{1,18}")
+                ? new Position(null, null, Long.parseLong(text))
+                : new Position(null, parseStart(text, times, naming), -1);
     }
 
     /** Reads earliest, latest or a time. */

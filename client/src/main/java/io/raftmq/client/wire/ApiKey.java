@@ -75,6 +75,8 @@ import io.raftmq.client.wire.proto.DescribeConfigRequest;
 import io.raftmq.client.wire.proto.DescribeConfigResponse;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
 import io.raftmq.client.wire.proto.DescribeGroupResponse;
+import io.raftmq.client.wire.proto.DescribeLiteRequest;
+import io.raftmq.client.wire.proto.DescribeLiteResponse;
 import io.raftmq.client.wire.proto.DescribePartitionRequest;
 import io.raftmq.client.wire.proto.DescribePartitionResponse;
 import io.raftmq.client.wire.proto.DescribeSiteRequest;
@@ -426,6 +428,8 @@ public final class ApiKey<Q extends Message, A extends Message> {
             api(244, NODE, OBSERVE, REPEATABLE);
     public static final ApiKey<GroupLedgerRequest, GroupLedgerResponse> GROUP_LEDGER =
             api(248, PARTITION_LEADER, OBSERVE, REPEATABLE);
+    public static final ApiKey<DescribeLiteRequest, DescribeLiteResponse> DESCRIBE_LITE =
+            api(34, PARTITION_LEADER, OBSERVE, REPEATABLE);
 
     private static final ApiKey<?, ?>[] BY_ID = new ApiKey<?, ?>[256];
 

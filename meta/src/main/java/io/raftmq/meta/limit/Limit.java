@@ -60,6 +60,9 @@ public enum Limit {
     MEMBER_OFFSETS(
             "offsets of broadcast members",
             "Reuse member ids across restarts, or put new members into a second group. Unused offsets expire after 7 days."),
+    LITE_SUBSCRIPTIONS(
+            "subscriptions to lite topics",
+            "Unsubscribe from finished lite topics, or use a parent topic that was created with more partitions."),
     SUBSCRIPTIONS("subscribed topics", "Divide the topics among several groups."),
     FILTERS("filters", "Give consumers with different filters their own groups."),
     FILTER_COMBINATIONS("combinations of filters", "Give consumers with different filters their own groups."),

@@ -35,6 +35,14 @@ final class GroupCopyRules {
                     ErrorCode.WRONG_GROUP_MODE,
                     "group " + source.name() + " is a broadcast group: its members have offsets, it has none to copy");
         }
+        for (String group : List.of(source.name(), name)) {
+            if (image.settingsOf(group).attributes().lite().isSelective()) {
+                throw new MetaException(
+                        ErrorCode.WRONG_GROUP_MODE,
+                        "group " + group
+                                + " has a position for each lite topic, so it cannot take part in a clone or fork");
+            }
+        }
         SortedMap<String, String> subscriptions = new TreeMap<>(source.subscriptions());
         if (source.classic()) {
             subscriptions.remove(SystemTopic.RETRY.of(source.name())); // the copy has a retry topic of its own

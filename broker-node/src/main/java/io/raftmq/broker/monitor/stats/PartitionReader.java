@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.query.GroupBacklog;
 import io.raftmq.broker.partition.query.GroupLedgers;
+import io.raftmq.broker.partition.query.LiteStandings;
 import io.raftmq.broker.replica.runtime.ClockTimes;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
@@ -149,6 +150,10 @@ final class PartitionReader {
 
         void begin(LeaderContext leader) {
             PartitionMachine machine = leader.machine();
+            if (!machine.groups().lite().prepare()) {
+                submit(this::begin);
+                return;
+            }
             PartitionStatus status = partition.status();
             appliedIndex = status.appliedIndex();
             if (firstNew < 0) {
@@ -232,7 +237,9 @@ final class PartitionReader {
             if (backlog.offset() >= 0 && !DeadLetterNames.isReader(name)) {
                 CommittedOffset committed = machine.groups().committed(name);
                 long resets = committed == null ? 0 : committed.resets();
-                positions.put(name, new PartitionSample.Position(machine.endOffset() - backlog.lag(), resets));
+                LiteStandings lite = machine.groups().lite();
+                long finished = lite.contains(name) ? lite.finished(name) : machine.endOffset() - backlog.lag();
+                positions.put(name, new PartitionSample.Position(finished, resets));
             }
         }
 
@@ -250,7 +257,7 @@ final class PartitionReader {
             standing.setDeletedForSpace(loss.messages()).setDeletedForSpaceMs(loss.lastMs());
             if (backlog.lag() > 0 && backlog.oldestUnacked() >= 0) {
                 standing.setOldestUnackedMs(storeTime(machine, backlog.oldestUnacked()))
-                        .setOldestReadyMs(storeTime(machine, backlog.offset()));
+                        .setOldestReadyMs(storeTime(machine, backlog.oldestReady()));
             }
             return standing;
         }

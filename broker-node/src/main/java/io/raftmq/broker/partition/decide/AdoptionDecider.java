@@ -163,6 +163,12 @@ public final class AdoptionDecider {
         if (refused != null) {
             return refused;
         }
+        if (opener.isLite(request.getGroup())) {
+            // With this code the copy goes to the dead letter topic and is reported. Any other would be retried
+            // forever.
+            return new Decision.Refused<>(
+                    ErrorCode.MESSAGE_GONE, "group " + request.getGroup() + " takes only lite consumers", 0);
+        }
         if (pipeline.view().redeliveries.contains(id(request))) {
             return pipeline.afterAll(ifRepeated);
         }

@@ -53,6 +53,13 @@ final class CopyDecider {
         if (request.getSource().equals(target)) {
             return new Decision.Refused<>(ErrorCode.INVALID_ARGUMENT, "a group cannot be copied onto itself", 0);
         }
+        refused = Checks.first(
+                opener.refuseLite(
+                        request.getSource(), "it cannot be cloned or forked; bind a new group, and reset it to a time"),
+                opener.refuseLite(target, "it cannot take over another group's position"));
+        if (refused != null) {
+            return refused;
+        }
         long time = pipeline.time(nowMs);
         Copied existing = new Copied(offsetOf(opener.find(target)), 0);
         if (existing.offset() >= 0 && (dryRun || request.getKeepExisting())) {

@@ -100,7 +100,9 @@ final class EvictionDecider {
     /** Where the outstanding messages lie, which trims will not look for any more. Null if the group must stay resident. */
     private @Nullable List<Kept> locations(ConsumerGroup group) {
         OutstandingTable table = group.outstanding();
-        if (table.messages() + group.deadLetters().held() > MAX_MESSAGES
+        // Each trim must visit the cursors of a lite group.
+        if (group.isLite()
+                || table.messages() + group.deadLetters().held() > MAX_MESSAGES
                 || table.messages() != table.residentMessages()) {
             return null;
         }

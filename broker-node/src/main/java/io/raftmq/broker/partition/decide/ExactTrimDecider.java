@@ -52,7 +52,11 @@ final class ExactTrimDecider {
         }
         if (offset > pipeline.view().head.logStart()) {
             trims.openLedgers(subscribers, time);
-            pipeline.appendTogether(records(offset), time);
+            long step = trims.step(offset);
+            pipeline.appendTogether(records(step), time);
+            if (step < offset) {
+                return pipeline.afterAll(false);
+            }
         }
         resetOrderlyConsumers(offset, time);
         return pipeline.afterAll(true);

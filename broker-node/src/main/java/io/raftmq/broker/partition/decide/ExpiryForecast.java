@@ -27,6 +27,7 @@ public final class ExpiryForecast {
     private static final int MAX_SCANNED_BYTES = 16 << 20;
 
     private final Pipeline pipeline;
+    private final PartitionState applied;
     private final QueueIndex queue;
     private final TrimDecider trim;
     private final DeadLetterDecider deadLetters;
@@ -34,11 +35,13 @@ public final class ExpiryForecast {
 
     ExpiryForecast(
             Pipeline pipeline,
+            PartitionState applied,
             QueueIndex queue,
             TrimDecider trim,
             DeadLetterDecider deadLetters,
             FailureDecider failures) {
         this.pipeline = pipeline;
+        this.applied = applied;
         this.queue = queue;
         this.trim = trim;
         this.deadLetters = deadLetters;
@@ -53,7 +56,7 @@ public final class ExpiryForecast {
             long leftMs, Retention retention, Predicate<String> subscribes, Set<String> subscribers, long nowMs) {
         PartitionState view = pipeline.view();
         Timeline trusted = pipeline.timeline().afterGrace();
-        Map<String, Long> positions = new GroupStandings(view).positions();
+        Map<String, Long> positions = new GroupStandings(view.head.indexesLite() ? applied : view).positions();
         positions.keySet().removeIf(subscribes.negate());
         long consumed = positions.isEmpty() || !positions.keySet().containsAll(subscribers)
                 ? view.head.logStart()

@@ -5,7 +5,9 @@ import io.raftmq.broker.partition.format.PartitionRecord.RaiseSubscription;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.record.FeatureLevel;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Finds groups in the view ahead, and opens new ones. Their number is limited only below feature level 4. */
@@ -16,8 +18,14 @@ final class GroupOpener {
 
     private final EvictionDecider evictions;
     private final LimitWarnings warnings;
+    private final Function<String, GroupSettings> settings;
 
-    GroupOpener(Pipeline pipeline, EvictionDecider evictions, LimitWarnings warnings) {
+    GroupOpener(
+            Pipeline pipeline,
+            EvictionDecider evictions,
+            LimitWarnings warnings,
+            Function<String, GroupSettings> settings) {
+        this.settings = settings;
         this.evictions = evictions;
         this.warnings = warnings;
         this.pipeline = pipeline;
@@ -27,6 +35,28 @@ final class GroupOpener {
     ConsumerGroup find(String name) {
         PartitionState view = pipeline.view();
         return view.groups.use(name, view.head.logStart(), view.head.groupTimeMs());
+    }
+
+    /** Whether the group has a position for each lite topic, or will have when it starts here. */
+    boolean isLite(String name) {
+        ConsumerGroup group = find(name);
+        return group != null && (group.isLite() || group.committed() != null)
+                ? group.isLite()
+                : settings.apply(name).attributes().lite().isSelective();
+    }
+
+    /** Refuses a lite group whatever needs a single position; null for other groups. */
+    <A> Decision.@Nullable Refused<A> refuseLite(String name, String consequence) {
+        return isLite(name)
+                ? new Decision.Refused<>(
+                        ErrorCode.WRONG_GROUP_MODE,
+                        "group " + name + " has a position for each lite topic, so " + consequence,
+                        0)
+                : null;
+    }
+
+    <A> Decision.@Nullable Refused<A> refuseLiteOffsets(String name) {
+        return refuseLite(name, "consumers that commit offsets cannot use it; give them another group");
     }
 
     boolean isFull() {

@@ -24,6 +24,13 @@ public final class LimitMeter {
         usage.add(Limit.PARTITION_GROUPS, state.groups.size(), limits.maxGroups());
         for (ConsumerGroup group : state.groups.all()) {
             new TableRoom(group, limits).measure(usage);
+            if (group.isLite()) {
+                usage.add(
+                        Limit.LITE_SUBSCRIPTIONS,
+                        state.lite.subscriptions.count(group.number()),
+                        LiteSync.MAX_GROUP_SUBSCRIPTIONS,
+                        () -> "group " + group.name());
+            }
             usage.add(
                     Limit.MEMBER_OFFSETS,
                     state.members.resident(group.number()),

@@ -7,6 +7,7 @@ import io.raftmq.broker.partition.format.PartitionRecord.DeleteGroup;
 import io.raftmq.broker.partition.format.PartitionRecord.StartShared;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
+import io.raftmq.broker.partition.query.LiteStandings;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
 import io.raftmq.client.wire.ErrorCode;
@@ -15,6 +16,7 @@ import io.raftmq.client.wire.proto.CommitOffsetRequest;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 
 /**
  * Committed offsets, resets of groups of every mode, and the end of a group. A commit below what is retained is raised to
@@ -30,6 +32,7 @@ final class OffsetDecider {
     private final TakeoverDecider takeover;
     private final MemberDecider members;
     private final DeadLetterDecider deadLetters;
+    private final LiteDecider lite;
 
     OffsetDecider(
             Pipeline pipeline,
@@ -39,7 +42,9 @@ final class OffsetDecider {
             MemberDecider members,
             TakeoverDecider takeover,
             DeadLetterDecider deadLetters,
-            OffsetReads reads) {
+            OffsetReads reads,
+            LiteDecider lite) {
+        this.lite = lite;
         this.reads = reads;
         this.members = members;
         this.deadLetters = deadLetters;
@@ -59,6 +64,9 @@ final class OffsetDecider {
                 Checks.within("offset", request.getOffset(), 0, Long.MAX_VALUE),
                 Checks.within("epoch", request.getEpoch(), 0, Long.MAX_VALUE),
                 Checks.within("the metadata's length in bytes", metadataBytes, 0, Checks.MAX_METADATA_BYTES));
+        if (refused == null) {
+            refused = opener.refuseLiteOffsets(request.getGroup());
+        }
         if (refused != null) {
             return refused;
         }
@@ -129,6 +137,14 @@ final class OffsetDecider {
             return new Decision.Refused<>(ErrorCode.INVALID_ARGUMENT, "specify the position to reset the group to", 0);
         }
         long offset = target(request);
+        if (opener.isLite(request.getGroup())) {
+            return resetLite(request, mode, offset, version, nowMs);
+        } else if (request.hasLiteTopic()) {
+            return new Decision.Refused<>(
+                    ErrorCode.WRONG_GROUP_MODE,
+                    "group " + request.getGroup() + " does not subscribe to single lite topics",
+                    0);
+        }
         return switch (mode) {
             case SHARED -> resetShared(request.getGroup(), offset, version, nowMs);
             case BROADCAST -> members.decideReset(request.getGroup(), offset, nowMs);
@@ -161,6 +177,32 @@ final class OffsetDecider {
                 ErrorCode.FENCED,
                 who + " does not own the partition in group " + group + "; the current owner has epoch " + owner,
                 0);
+    }
+
+    private Decision<Long> resetLite(
+            ResetOffsetRequest request, GroupMode mode, long offset, long version, long nowMs) {
+        String name = request.getGroup();
+        if (mode != GroupMode.SHARED) {
+            return new Decision.Refused<>(
+                    ErrorCode.UNKNOWN_GROUP,
+                    "group " + name + " has had no lite consumer yet, so there is nothing to reset",
+                    0);
+        }
+        ConsumerGroup group = Objects.requireNonNull(opener.findOrOpen(name, version, pipeline.time(nowMs)));
+        if (request.hasLiteTopic()) {
+            // Going back must not drop the retries that have outlived retention.
+            boolean toStart =
+                    !request.hasLatest() && offset == pipeline.view().head.logStart();
+            return lite.decideMove(name, request.getLiteTopic(), toStart ? 0 : offset, nowMs);
+        }
+        LiteStandings standings = new LiteStandings(applied);
+        if (standings.isCostlyToCount(name, offset)
+                || standings.isCostlyToCount(name, Math.min(offset, group.cursor()))) {
+            return Checks.refusal("group " + name + " has positions in more than " + LiteStandings.MAX_COUNTED_CURSORS
+                    + " lite topics of this partition, too many to account for this reset in one step:"
+                    + " reset single lite topics, or pause the group and reset it to earliest first");
+        }
+        return resetShared(name, offset, version, nowMs);
     }
 
     private Decision<Long> resetShared(String name, long offset, long version, long nowMs) {

@@ -131,7 +131,7 @@ public final class PartitionLeader {
         this.pipeline = pipeline;
         MessagePlaces places = new MessagePlaces(reader, applied, queue);
         evictions = new EvictionDecider(pipeline, applied, queue, places);
-        opener = new GroupOpener(pipeline, evictions, warnings);
+        opener = new GroupOpener(pipeline, evictions, warnings, settings);
         reads = new OffsetReads(pipeline, applied.head.endOffset());
         deferred = new DeferredOffsets(pipeline, opener, reads);
         halves = new HalfDecider(pipeline, new CheckWindow(pipeline.limits().transactions()));
@@ -164,13 +164,13 @@ public final class PartitionLeader {
         idleGroups = new IdleGroupDecider(pipeline, applied);
         dormant = new DormantSweep(pipeline, idleGroups, members, this::overdue);
         copy = new CopyDecider(pipeline, checkpoints, opener, spills, warnings);
-        offset = new OffsetDecider(pipeline, applied, queue, opener, members, takeover, deadLetters, reads);
+        offset = new OffsetDecider(pipeline, applied, queue, opener, members, takeover, deadLetters, reads, lite);
         trim = new TrimDecider(pipeline, applied, queue, opener, deferred, new TrimKeeper(pipeline, places, counts));
         exactTrim = new ExactTrimDecider(pipeline, queue, trim);
         Retiming retiming = new Retiming(pipeline);
         timers = new TimerDecider(pipeline, retiming);
         times = new TimeDecider(pipeline, queue, retiming);
-        forecast = new ExpiryForecast(pipeline, queue, trim, deadLetters, failures);
+        forecast = new ExpiryForecast(pipeline, applied, queue, trim, deadLetters, failures);
         carry = new CarryDecider(pipeline, applied);
         tier = new TierDecider(pipeline, applied, queue);
         claim = new ClaimDecider(

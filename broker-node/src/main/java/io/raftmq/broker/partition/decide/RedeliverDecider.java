@@ -108,6 +108,12 @@ final class RedeliverDecider {
             return refuse(
                     ErrorCode.OFFSET_OUT_OF_RANGE, "offset " + offset + " is above " + applied.head.endOffset(), 0);
         }
+        if (group.isLite()
+                && offset >= applied.head.logStart()
+                && stories.traits(offset).lane() == 0) {
+            return Checks.refusal("the message at offset " + offset + " has no lite topic, so no member of group "
+                    + group.name() + " can receive it");
+        }
         if (!stories.isReached(group, offset)) {
             return stories.isOver(stories.traits(offset), offset, time)
                     ? refuse(

@@ -82,9 +82,10 @@ final class TakeoverDecider {
      * @return why the request must be refused, or null
      */
     <A> Decision.@Nullable Refused<A> toOffsets(String name, long epoch, long version, long nowMs) {
+        Decision.Refused<A> lite = opener.refuseLiteOffsets(name);
         ConsumerGroup group = opener.find(name);
-        if (group == null || !isOfOtherKind(group, epoch)) {
-            return null;
+        if (lite != null || group == null || !isOfOtherKind(group, epoch)) {
+            return lite;
         }
         if (version < group.subscriptionVersion()) {
             return new Decision.Refused<>(

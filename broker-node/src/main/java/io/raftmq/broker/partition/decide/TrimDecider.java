@@ -8,7 +8,9 @@ import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.broker.partition.query.GroupStandings;
+import io.raftmq.broker.partition.query.LiteStandings;
 import io.raftmq.broker.partition.result.Trimmed;
+import io.raftmq.broker.partition.state.PartitionHead;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
 import java.util.Map;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * those messages lie ({@link TrimKeeper}).
  */
 final class TrimDecider {
+    /** With lite topics, replaying a trim visits every message that it deletes. */
+    private static final int LITE_STEP = 4_096;
+
     private final Pipeline pipeline;
     private final PartitionState applied;
     private final QueueIndex queue;
@@ -59,14 +64,24 @@ final class TrimDecider {
         deferred.storeAll(time); // or consumed messages would count as lost
         Disposition why =
                 retention.pressedBelow() > 0 ? Disposition.DELETED_FOR_SPACE : Disposition.DELETED_BY_RETENTION;
-        TrimKeeper.Prepared prepared = keeper.keep(queue, start, target, why, time);
+        TrimKeeper.Prepared prepared = keeper.keep(queue, start, step(target), why, time);
         long possible = prepared.end();
         Map<String, Long> skipped = new GroupStandings(pipeline.view()).skippedBelow(possible);
+        // Retention is how abandoned lite topics normally end, so only the ledger counts those.
+        skipped.putAll(new LiteStandings(applied).unreached(start, possible, why == Disposition.DELETED_BY_RETENTION));
         prepared.deleted().forEach((group, messages) -> skipped.merge(group, messages, Long::sum));
         openLedgers(subscribers, time);
         Trim trim = trimTo(possible);
         PartitionRecord record = retention.pressedBelow() > 0 ? new LedgerRecord.TrimForSpace(trim) : trim;
         return new Decision.Await<>(pipeline.append(record, time), new Trimmed(possible, skipped, possible < target));
+    }
+
+    /** How far one record may go towards the target: at least one batch. */
+    long step(long target) {
+        PartitionHead head = pipeline.view().head;
+        long limit = head.logStart() + LITE_STEP;
+        QueueEntry last = head.indexesLite() && limit < target ? queue.floor(limit - 1) : null;
+        return last == null ? target : Math.min(target, last.endOffset());
     }
 
     /** Where the queue would begin under this retention, once no grace period delays it. */

@@ -81,7 +81,7 @@ public final class GroupLedgers {
             return ofAbsent(name);
         }
         Unfinished unfinished = new Unfinished(state, group);
-        GroupBacklog backlog = Objects.requireNonNull(new GroupStandings(state).backlog(name, nowMs));
+        GroupBacklog backlog = new GroupStandings(state).backlog(group, nowMs);
         long total = ofAbsent(name).partial().getTotal();
         long open = group.outstanding().messages();
         GroupLedgerResponse.Builder account = GroupLedgerResponse.newBuilder()

@@ -29,6 +29,10 @@ public final class GroupStandings {
         this.state = state;
     }
 
+    public LiteStandings lite() {
+        return new LiteStandings(state);
+    }
+
     /** The names of all groups with state here, sorted. */
     public List<String> names() {
         return state.groups.names();
@@ -124,6 +128,7 @@ public final class GroupStandings {
         return group == null
                 ? List.of()
                 : group.outstanding().within(0, Long.MAX_VALUE, maxRuns).stream()
+                        .filter(run -> !group.isLite() || run.leased() || lite().hasSubscriber(group, run.lane()))
                         .filter(run -> run.lane() == 0
                                 || (!run.isParked() && group.lanes().head(run.lane()) == run.first()))
                         .toList();
@@ -193,6 +198,12 @@ public final class GroupStandings {
         if (group == null) {
             return null;
         }
+        return group.isLite() ? lite().backlog(group, nowMs) : backlog(group, nowMs);
+    }
+
+    /** Counts the whole table, also the lite topics without a subscriber. */
+    GroupBacklog backlog(ConsumerGroup group, long nowMs) {
+        String name = group.name();
         long next = state.positionOf(group);
         OutstandingTable table = group.outstanding();
         LaneCounts lanes = group.lanes().counts();
@@ -212,11 +223,15 @@ public final class GroupStandings {
                 Math.max(0, waiting - due),
                 lanes,
                 group.deadLetters().held(),
-                DeadLetterNames.isReader(name) ? -1 : oldest);
+                DeadLetterNames.isReader(name) ? -1 : oldest,
+                next);
     }
 
     /** Of who reads dead letters it may be too much: some left the queue, and what is done with stays in it. */
     private long lag(String group, long next, long outstanding) {
+        if (lite().contains(group)) {
+            return lite().lag(group);
+        }
         String lettersOf = DeadLetterNames.queueOf(group);
         if (lettersOf == null) {
             return state.head.endOffset() - Math.max(next, state.head.logStart()) + outstanding;
@@ -227,21 +242,28 @@ public final class GroupStandings {
                 : Math.min(dead.deadLetters().held(), dead.deadLetters().next() - next + outstanding);
     }
 
-    /** How many messages each group in memory would never get if the queue began at {@code logStart}; groups that miss none are left out. */
+    /** How many messages each group in memory would never get if the queue began at {@code logStart}; lite groups and those that miss none are left out. */
     public Map<String, Long> skippedBelow(long logStart) {
         Map<String, Long> skipped = positionsInMemory();
+        skipped.keySet().removeIf(lite()::contains);
         skipped.values().removeIf(next -> next >= logStart);
         skipped.replaceAll((group, next) -> logStart - next);
         return skipped;
     }
 
-    /** {@link Unfinished#below} for each group that has started here, except readers of dead letters. */
+    /** {@link Unfinished#below} for each group that has started here, except readers of dead letters. For a large lite group, an upper bound. */
     public Map<String, Long> unfinishedBelow(long offset, boolean outstanding, boolean prioritized) {
         Map<String, Long> unfinished = positions();
         unfinished.replaceAll((name, position) -> {
             DormantGroup dormant = state.groups.dormant().find(name);
             // Loading a dormant group is slow, and its position usually tells all.
             ConsumerGroup group = dormant != null && dormant.outstanding() == 0 && !prioritized ? null : find(name);
+            if (group != null && lite().isCostlyToCount(name, offset)) {
+                return Math.min(
+                                Math.max(0, offset - position),
+                                new Unfinished(state, group).unreached().finish())
+                        + (outstanding ? group.outstanding().messages() : 0);
+            }
             return group == null
                     ? Math.max(0, offset - position)
                     : new Unfinished(state, group).below(offset, outstanding);
@@ -264,6 +286,9 @@ public final class GroupStandings {
         Map<String, Long> positions = new TreeMap<>();
         for (ConsumerGroup group : state.groups.all()) {
             long next = DeadLetterNames.isReader(group.name()) ? -1 : state.positionOf(group);
+            if (group.isLite()) {
+                next = state.groups.isView() ? 0 : lite().reachedBelow(group);
+            }
             if (next >= 0) {
                 positions.put(group.name(), Math.max(next, state.head.logStart()));
             }

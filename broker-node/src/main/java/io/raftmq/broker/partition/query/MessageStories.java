@@ -286,7 +286,17 @@ public final class MessageStories {
             }
         }
         Beginning beginning = StoryLayout.beginning(state, group.number());
-        return beginning != null && offset < beginning.offset() ? Place.SKIPPED : Place.DONE;
+        boolean skipped =
+                (beginning != null && offset < beginning.offset()) || (group.isLite() && wasMovedPast(group, offset));
+        return skipped ? Place.SKIPPED : Place.DONE;
+    }
+
+    /** Moving a lite topic's cursor leaves no event, while every other end does. */
+    private boolean wasMovedPast(ConsumerGroup group, long offset) {
+        return applied.head.events() <= StoryLayout.GENERATION
+                || new GroupLedgers(applied)
+                        .dispositionsAt(group.name(), offset)
+                        .equals(List.of(Disposition.SKIPPED));
     }
 
     /** Whether the time to live of a message in the queue is over at that time. */

@@ -7,6 +7,6 @@ import java.util.Map;
  *
  * @param logStart the oldest offset that is retained then
  * @param skipped by group, how many messages go that it had not consumed; groups that lose none are not in it
- * @param stoppedShort whether it had too many outstanding messages to keep, so that another trim would go further
+ * @param stoppedShort whether it had too much to do in one step, so that another trim would go further
  */
 public record Trimmed(long logStart, Map<String, Long> skipped, boolean stoppedShort) {}

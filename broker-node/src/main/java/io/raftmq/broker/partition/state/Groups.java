@@ -228,7 +228,7 @@ public final class Groups {
                 : dormant.load(summary).members();
     }
 
-    boolean isView() {
+    public boolean isView() {
         return applied != null;
     }
 

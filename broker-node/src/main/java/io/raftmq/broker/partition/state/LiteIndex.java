@@ -86,7 +86,7 @@ public final class LiteIndex {
     }
 
     /** Passes the runs of all lanes that overlap [from, to), whole and in order. */
-    void forEachRun(long from, long to, Consumer<LaneRun> action) {
+    public void forEachRun(long from, long to, Consumer<LaneRun> action) {
         if (from < to) {
             rows.scan(LiteLayout.batchKey(from + 1), LiteLayout.batchKey(Long.MAX_VALUE), (key, value) -> {
                 for (LaneRun run : LiteLayout.runs(value)) {

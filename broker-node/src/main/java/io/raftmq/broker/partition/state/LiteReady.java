@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Run;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -70,6 +71,10 @@ public final class LiteReady {
     /** The lowest unfinished offset, or -1. It visits every lane. */
     public long oldest() {
         return lanes.values().stream().mapToLong(Lane::oldest).min().orElse(-1);
+    }
+
+    public Collection<Lane> lanes() {
+        return Collections.unmodifiableCollection(lanes.values());
     }
 
     /** The member's lanes that are due, longest first. */

@@ -7,7 +7,7 @@ import io.raftmq.meta.model.Topic;
 /**
  * What counts as one group's lag in one topic.
  *
- * @param countsUnstarted see {@link Subscribers#countsUnstarted}
+ * @param countsUnstarted see {@link Subscribers#countsUnstarted}; a lite group has no subscription where it has not started
  * @param retryTopic whether the topic's delayed messages are the retries of this classic group
  */
 public record LagRule(boolean subscribed, boolean countsUnstarted, boolean retryTopic) {
@@ -19,7 +19,8 @@ public record LagRule(boolean subscribed, boolean countsUnstarted, boolean retry
         String topic = image.topic(topicUid).map(Topic::name).orElse("");
         return new LagRule(
                 Subscribers.of(image, topicUid).test(group),
-                Subscribers.countsUnstarted(image.groups().get(group), topic),
+                Subscribers.countsUnstarted(image.groups().get(group), topic)
+                        && !image.settingsOf(group).attributes().lite().isSelective(),
                 topic.equals(SystemTopic.RETRY.of(group)));
     }
 

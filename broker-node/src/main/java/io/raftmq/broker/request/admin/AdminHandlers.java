@@ -23,6 +23,7 @@ public final class AdminHandlers {
                 new ScrubHandler(node.config(), node.settings(), node.scrubber(), node.meta()::image, node.links()));
         table.put(ApiKey.DESCRIBE_PARTITION, new DescribePartitionHandler(lookup, node.tier()));
         table.put(ApiKey.CLAIM_STORE, new ClaimStoreHandler(node));
+        table.put(ApiKey.DESCRIBE_LITE, new DescribeLiteHandler(lookup));
         table.put(ApiKey.GROUP_LEDGER, new GroupLedgerHandler(lookup));
         table.put(ApiKey.PREVIEW_DELETION, new PreviewDeletionHandler(lookup));
         table.put(ApiKey.TRIM_PARTITION, new TrimPartitionHandler(lookup));

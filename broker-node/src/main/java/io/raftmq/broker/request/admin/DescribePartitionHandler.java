@@ -9,6 +9,7 @@ import io.raftmq.broker.replica.runtime.LagRule;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Subscribers;
 import io.raftmq.broker.request.common.ApiHandler;
+import io.raftmq.broker.request.common.LagRead;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.client.wire.proto.DescribePartitionRequest;
 import io.raftmq.client.wire.proto.DescribePartitionResponse;
@@ -36,8 +37,11 @@ final class DescribePartitionHandler implements ApiHandler<DescribePartitionRequ
         if (partition != null) {
             partition.submitAfterReadBarrier(
                     call,
-                    leader -> call.answer(
-                            describe(leader.machine(), partitions.image(), request.getTopicUid(), leader.nowMs())));
+                    new LagRead(
+                            call,
+                            partition,
+                            leader -> call.answer(describe(
+                                    leader.machine(), partitions.image(), request.getTopicUid(), leader.nowMs()))));
         }
     }
 

@@ -30,6 +30,9 @@ final class ResetOffsetHandler implements ApiHandler<ResetOffsetRequest> {
         if (partition == null) {
             return;
         }
+        if (request.hasLiteTopic()) {
+            DescribeLiteHandler.requireHome(partitions.image(), partition.id(), request.getLiteTopic());
+        }
         GroupMode mode = partitions
                 .image()
                 .group(request.getGroup())
@@ -53,9 +56,10 @@ final class ResetOffsetHandler implements ApiHandler<ResetOffsetRequest> {
                 leader.settle(
                         call, leader.leader().decideResetOffset(request, mode, version, leader.nowMs()), offset -> {
                             LOG.info(
-                                    "consumer group {} reset to offset {} in {}",
+                                    "consumer group {} reset to offset {} in {}{}",
                                     request.getGroup(),
                                     offset,
+                                    request.hasLiteTopic() ? "lite topic " + request.getLiteTopic() + " of " : "",
                                     partitions.describe(request.getTopicUid(), request.getPartition()));
                             return ResetOffsetResponse.newBuilder()
                                     .setOffset(offset)

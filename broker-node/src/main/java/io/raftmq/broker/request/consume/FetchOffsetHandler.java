@@ -6,15 +6,19 @@ import io.raftmq.broker.partition.PartitionSalvage;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.SharedProgress;
+import io.raftmq.broker.partition.query.GroupBacklog;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.MirrorGroups;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.GroupFilters;
 import io.raftmq.broker.request.common.GroupNames;
+import io.raftmq.broker.request.common.LagRead;
 import io.raftmq.broker.request.common.PartitionLookup;
 import io.raftmq.client.wire.proto.FetchOffsetRequest;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
+import io.raftmq.meta.model.LiteBinding;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** FETCH_OFFSET: where a group stands. A deposed leader must not answer this, so leadership is proved first. */
@@ -33,7 +37,9 @@ final class FetchOffsetHandler implements ApiHandler<FetchOffsetRequest> {
         PartitionRuntime partition = partitions.find(call, request.getTopicUid(), request.getPartition());
         if (partition != null && GroupFilters.requireVersion(call, request, partitions.image())) {
             CurrentMessages current = new CurrentMessages(call, request, partition, partitions.image());
-            partition.submitAfterReadBarrier(call, leader -> current.answer(leader, answer(leader, group, request)));
+            partition.submitAfterReadBarrier(
+                    call,
+                    new LagRead(call, partition, leader -> current.answer(leader, answer(leader, group, request))));
         }
     }
 
@@ -66,6 +72,23 @@ final class FetchOffsetHandler implements ApiHandler<FetchOffsetRequest> {
                 answer.setOffset(member.offset()).setMetadata(member.metadata()).setResets(member.resets());
             }
         }
+        if (machine.groups().lite().contains(group)) {
+            return withLiteProgress(answer, leader, group, request.getWithTime());
+        }
+        LiteBinding binding = partitions.image().settingsOf(group).attributes().lite();
+        if (binding.isSelective()
+                && partitions
+                        .image()
+                        .topic(binding.topic())
+                        .filter(topic -> topic.uid() == request.getTopicUid())
+                        .isPresent()) {
+            // It has no subscription here yet, and so no lag.
+            answer.getSharedBuilder()
+                    .setCursor(machine.endOffset())
+                    .setOldestOutstanding(NONE)
+                    .setFinishedBelow(machine.logStartOffset());
+            return answer;
+        }
         SharedProgress shared = machine.groups().shared(group);
         if (shared != null) {
             answer.setShared(io.raftmq.client.wire.proto.SharedProgress.newBuilder()
@@ -80,6 +103,30 @@ final class FetchOffsetHandler implements ApiHandler<FetchOffsetRequest> {
                     .setNextStoreTimeMs(
                             retained < machine.endOffset() ? machine.messages().storeTimeMs(retained) : 0)
                     .setPulledOffset(shared == null ? leader.leader().classic().pulledOffset(group) : 0);
+        }
+        return answer;
+    }
+
+    /** Clients compute the lag from the cursor and the outstanding messages, so both leave out lite topics without a subscriber. */
+    private static FetchOffsetResponse.Builder withLiteProgress(
+            FetchOffsetResponse.Builder answer, LeaderContext leader, String group, boolean withTime) {
+        PartitionMachine machine = leader.machine();
+        GroupBacklog backlog = Objects.requireNonNull(machine.groups().backlog(group, leader.nowMs()));
+        long outstanding = backlog.lag() - (machine.endOffset() - backlog.offset());
+        answer.getSharedBuilder()
+                .setCursor(backlog.offset())
+                .setOutstanding(outstanding)
+                .setOldestOutstanding(
+                        outstanding == 0
+                                ? NONE
+                                : Objects.requireNonNull(machine.groups().shared(group))
+                                        .oldestOutstanding())
+                .setFinishedBelow(machine.groups().lite().finishedBelow(group));
+        if (withTime) {
+            long next = backlog.oldestReady();
+            answer.setConsumedStoreTimeMs(machine.messages().storeTimeMs(next - 1))
+                    .setNextStoreTimeMs(
+                            next < machine.endOffset() ? machine.messages().storeTimeMs(next) : 0);
         }
         return answer;
     }

@@ -133,17 +133,26 @@ final class StatePrinter {
                         if (message == null) {
                             missing.add(offset, offset, whyUnreadable(located));
                         } else {
-                            output.print(lines.queued(
-                                    LineType.MESSAGE,
-                                    entry.queuedIndex() <= committedIndex,
-                                    offset,
-                                    machine.timeline().toClock(entry.storeTimeMs()),
-                                    message));
+                            printMessage(entry, offset, message);
                         }
                     }
                 }
             }
         }
+    }
+
+    private void printMessage(QueueEntry entry, long offset, MessageRecord message) {
+        ObjectNode line = lines.queued(
+                LineType.MESSAGE,
+                entry.queuedIndex() <= committedIndex,
+                offset,
+                machine.timeline().toClock(entry.storeTimeMs()),
+                message);
+        List<String> owed = machine.groups().lite().owed(offset, message.messageGroup());
+        if (!owed.isEmpty()) {
+            owed.forEach(line.putArray("owedToLite")::add);
+        }
+        output.print(line);
     }
 
     private void printTimers() {
@@ -227,6 +236,10 @@ final class StatePrinter {
     }
 
     private Set<ObjectNode> progress() {
+        boolean counted;
+        do {
+            counted = machine.groups().lite().prepare();
+        } while (!counted);
         Set<ObjectNode> progress = new LinkedHashSet<>();
         for (String group : machine.groups().names()) {
             GroupBacklog backlog = machine.groups().backlog(group, machine.groupTimeMs());
@@ -240,6 +253,10 @@ final class StatePrinter {
                     .put("oldestUnacked", backlog.oldestUnacked())
                     .put("outstanding", shared == null ? 0 : shared.outstanding())
                     .put("deadLetters", backlog.deadLetters());
+            if (machine.groups().lite().contains(group)) {
+                long safe = machine.groups().lite().finishedBelow(group);
+                line.put("offset", safe).put("oldestUnacked", safe).put("lite", true);
+            }
             ObjectNode members = line.putObject("members");
             machine.groups().members(group).forEach((name, member) -> members.put(name, member.offset()));
             progress.add(line);

@@ -11,8 +11,12 @@ import io.raftmq.client.wire.proto.RecoveryPlacement;
 import io.raftmq.client.wire.proto.RecoveryPlan;
 import io.raftmq.client.wire.proto.RecoverySurvey;
 import io.raftmq.meta.model.ConsumerGroup;
+import io.raftmq.meta.model.GroupSettings;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.TopicSeen;
+import io.raftmq.meta.proto.MetaRecord;
+import io.raftmq.meta.record.GroupSettingsValues;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -47,6 +51,7 @@ final class ForgottenGroups {
                 .setTopicUid(topicUid)
                 .setVersion(groups.subscriptionVersion(name))
                 .setMode(mode.getNumber())
+                .setLite(groups.lite().contains(name))
                 .setClassic(
                         mode == GroupMode.QUEUE_BOUND && committed != null && committed.epoch() == ClassicQueue.EPOCH)
                 .build();
@@ -80,6 +85,27 @@ final class ForgottenGroups {
         Map<String, List<RecoveryConsumer>> byName = plan.getAdoptedList().stream()
                 .collect(Collectors.groupingBy(ForgottenGroups::name, TreeMap::new, Collectors.toList()));
         return byName.values().stream().map(found -> group(found, image)).toList();
+    }
+
+    /** Binds the lite groups among them again, which nobody could do once they are registered. */
+    static List<MetaRecord> bindings(RecoveryPlan plan, MetadataImage image) {
+        List<MetaRecord> records = new ArrayList<>();
+        for (RecoveryConsumer each : plan.getAdoptedList()) {
+            GroupSettings known = image.storedSettingsOf(each.getName());
+            if (each.getLite() && !known.attributes().lite().isSelective()) {
+                MetaRecord.Builder record = MetaRecord.newBuilder();
+                record.getGroupConfiguredBuilder()
+                        .setName(each.getName())
+                        .setSettings(GroupSettingsValues.of(known))
+                        .getSettingsBuilder()
+                        .getLiteBuilder()
+                        .setTopic(image.topic(each.getTopicUid()).orElseThrow().name())
+                        .setWildcard(false)
+                        .setQuota(known.attributes().lite().quota());
+                records.add(record.build());
+            }
+        }
+        return records;
     }
 
     /** It wants all messages until a member names its filters, and begins at the oldest wherever it has no position. */

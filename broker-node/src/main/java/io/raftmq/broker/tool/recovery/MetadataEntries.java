@@ -141,6 +141,7 @@ final class MetadataEntries {
         if (Math.max(image.featureLevel(), plan.getRaisedLevel()) >= FeatureLevel.TIER) {
             records.addAll(forgottenArchives(plan, image));
         }
+        records.addAll(ForgottenGroups.bindings(plan, image));
         // Raft indexes and offsets are used again, so whatever is filed under the cluster's id must not be mixed with
         // the old.
         UUID id = UUID.nameUUIDFromBytes(plan.getClusterId().getBytes(StandardCharsets.UTF_8));

@@ -78,6 +78,7 @@ final class GroupRoutes {
                     return in.group();
                 });
         addPositions(api, scans);
+        addLiteTopics(api);
         api.read("getClaim", GROUP + "/claim", "Shows the idempotency claim on a key")
                 .with(CLAIM)
                 .returns(GroupJson.CLAIM, in -> in.request().client().claims().look(claim(in)));
@@ -130,6 +131,25 @@ final class GroupRoutes {
                         COPIES,
                         in -> in.admin()
                                 .forkGroup(in.group(), in.required("name"), in.required("at", Input::parseTime)));
+    }
+
+    private static void addLiteTopics(Operations api) {
+        api.observeGroup(
+                        "describeLiteTopic",
+                        GROUP + "/lite",
+                        "Shows a group's position in one lite topic, and its subscribers")
+                .with("!name", "The lite topic")
+                .returns(GroupJson.LITE_TOPIC, in -> in.admin().describeLiteTopic(in.group(), in.required("name")));
+        api.change("resetLiteTopic", "POST", GROUP + "/reset-lite", "Resets a group's position in one lite topic")
+                .with("!name", "The lite topic")
+                .with("!to", "`earliest`, `latest`, a time or an offset")
+                .returns(
+                        GroupJson.LITE_TOPIC,
+                        in -> GroupOps.resetLite(
+                                in.admin(),
+                                in.group(),
+                                in.required("name"),
+                                in.required("to", text -> Position.parseLite(text, Input::parseTime, "'%s'"))));
     }
 
     private static List<GroupOps.Reset> reset(Input in) {

@@ -15,6 +15,7 @@ import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.LiteGroupSettings;
+import io.raftmq.client.LiteTopicDescription;
 import io.raftmq.client.ops.GroupOps;
 import io.raftmq.client.ops.GroupReport;
 import io.raftmq.client.ops.Syntax;
@@ -113,6 +114,16 @@ public final class GroupJson {
             .with("holder", TEXT, CurrentMessage::holder)
             .with("ageMs", MILLIS, CurrentMessage::age)
             .with("failures", INT, CurrentMessage::failures);
+
+    public static final Shape<LiteTopicDescription> LITE_TOPIC = new Shape<LiteTopicDescription>("LiteTopic")
+            .with("name", TEXT, LiteTopicDescription::name)
+            .including(TopicJson.PARTITION, LiteTopicDescription::partition)
+            .with("offset", ID, LiteTopicDescription::offset)
+            .with("endOffset", ID, LiteTopicDescription::endOffset)
+            .with("messages", INT, LiteTopicDescription::messages)
+            .with("lag", INT, LiteTopicDescription::lag)
+            .with("outstanding", INT, LiteTopicDescription::outstanding)
+            .with("subscribers", TEXT.list(), LiteTopicDescription::subscribers);
 
     public static final Shape<Boolean> SKIPPED = Shape.of("skipped", BOOL);
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * @param consumed the end offset minus the group's lag
  * @param delivered where the next delivery begins
  * @param pulled where a classic consumer last pulled, if that is beyond {@code delivered}
- * @param oldestUnacked of a shared group; -1 if it has none
+ * @param oldestUnacked of a shared group; -1 if it has none. Of a lite group, a lower bound
  * @param consumedMs the store time of the last message delivered; 0 if unknown
  * @param nextMs the store time of the next message to deliver; 0 if there is none
  * @param started whether the group has any progress here; if not, the offsets are the partition's first
@@ -67,6 +67,9 @@ record QueueProgress(
 
     private static QueueProgress of(int partition, FetchOffsetResponse found) {
         long next = found.hasShared() ? found.getShared().getCursor() : found.getOffset();
+        long oldestUnacked = found.getShared().hasFinishedBelow()
+                ? found.getShared().getFinishedBelow()
+                : found.getShared().getOldestOutstanding();
         long delivered = Math.max(next, found.getLogStartOffset());
         return new QueueProgress(
                 partition,
@@ -74,7 +77,7 @@ record QueueProgress(
                 delivered - found.getShared().getOutstanding(),
                 delivered,
                 Math.max(delivered, found.getPulledOffset()),
-                found.hasShared() ? found.getShared().getOldestOutstanding() : -1,
+                found.hasShared() ? oldestUnacked : -1,
                 found.getConsumedStoreTimeMs(),
                 found.getNextStoreTimeMs(),
                 next >= 0);

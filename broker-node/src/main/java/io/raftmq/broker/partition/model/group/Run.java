@@ -69,7 +69,7 @@ public record Run(
     }
 
     /** Whether they failed, and rest before their next delivery. */
-    boolean isFailed() {
+    public boolean isFailed() {
         return !leased && attempt > 0 && deadlineMs != NEVER;
     }
 

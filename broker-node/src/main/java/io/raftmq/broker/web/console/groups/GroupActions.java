@@ -124,7 +124,17 @@ public final class GroupActions {
 
     public static void addTo(Site site) {
         site.actions(
-                ALTER, ALTER_RETENTION, LiteBindings.BIND, PAUSE, RESUME, SkipAction.SKIP, RESET, CLONE, FORK, DELETE);
+                ALTER,
+                ALTER_RETENTION,
+                LiteBindings.BIND,
+                PAUSE,
+                RESUME,
+                SkipAction.SKIP,
+                RESET,
+                LiteTopicPage.RESET,
+                CLONE,
+                FORK,
+                DELETE);
     }
 
     static Button alterButton(GroupDescription described, String canaryProperty) {

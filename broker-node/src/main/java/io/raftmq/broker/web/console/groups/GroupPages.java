@@ -59,6 +59,7 @@ public final class GroupPages {
                 request -> request.may(Need.OBSERVE)
                         ? detail(request, site.snapshot(), site.history()).live()
                         : LedgerSection.page(request));
+        site.page("/groups/{group}/lite", Need.OBSERVE_GROUP, LiteTopicPage::of);
         site.page("/groups/{group}/outstanding", Need.OBSERVE, request -> OutstandingPage.of(request, site.snapshot()));
     }
 
@@ -140,7 +141,10 @@ public final class GroupPages {
             if (!broadcast) {
                 page.offer(GroupActions.alterButton(found, canaryProperty));
             }
-            if (hasOffsets) {
+            if (cluster.image().settingsOf(name).attributes().lite().isSelective()) {
+                page.offer(Button.link("lite", "lite.find", LiteTopicPage.link(name), Permission.OBSERVE));
+                page.add(new Block.Notice(Tone.PLAIN, label("lite.lag"), Cell.NONE));
+            } else if (hasOffsets) {
                 page.offer(GroupActions.CLONE.button("group", name), GroupActions.FORK.button("group", name));
             }
             found.conflicts().stream()
