@@ -317,6 +317,10 @@ class LiteModelTest {
                         .mapToLong(part -> ledger.getOrDefault(part, 0L))
                         .sum())
                 .isEqualTo(owed.size());
+        assertThat(p.machine.groups().lag(GROUP))
+                .isEqualTo(owed.stream()
+                        .filter(offset -> !subscribers.get(nameAt(offset)).isEmpty())
+                        .count());
     }
 
     private TestState follower() {
