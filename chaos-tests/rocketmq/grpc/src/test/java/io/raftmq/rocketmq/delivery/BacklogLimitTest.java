@@ -265,6 +265,50 @@ class BacklogLimitTest {
     }
 
     @Test
+    void aClassicRetryPassesWhileAnotherGroupLags() throws Exception {
+        create(1);
+        subscribe().close();
+        AtomicInteger attempts = new AtomicInteger();
+        Member failing = new Member(
+                site.declare("failing", 1), Map.of(topic, "*"), "failing", body -> attempts.incrementAndGet() > 1);
+        exceed(1);
+        try (var unused = Library.CLASSIC.start(site, failing)) {
+            await("all messages and one retry", () -> attempts.get() >= LIMIT + 2);
+        }
+        assertThat(post().body()).contains("group " + group + " lags");
+    }
+
+    @Test
+    void onlySubscribedLiteTopicsCount() throws Exception {
+        broker.raftmq("topic", "create", topic, "--lite", "--partitions=3", "--backlog-limit=" + LIMIT);
+        broker.raftmq("group", "alter", group, "--lite-bind-topic", topic);
+        admin.pauseGroup(group);
+        Thread.sleep(SETTLE_MS);
+        var config = ClientSettings.grpc(site.grpcEndpoints()).build();
+        var message = Fixture.PROVIDER.newMessageBuilder().setTopic(topic).setBody(new byte[1]);
+        try (var grpc = Fixture.PROVIDER
+                        .newProducerBuilder()
+                        .setClientConfiguration(config)
+                        .build();
+                var consumer = Fixture.PROVIDER
+                        .newLitePushConsumerBuilder()
+                        .setClientConfiguration(config)
+                        .setConsumerGroup(group)
+                        .bindTopic(topic)
+                        .setMessageListener(received -> org.apache.rocketmq.client.apis.consumer.ConsumeResult.SUCCESS)
+                        .build()) {
+            consumer.subscribeLite("open");
+            Thread.sleep(3 * SETTLE_MS);
+            for (int i = 0; i <= LIMIT; i++) {
+                grpc.send(message.setLiteTopic("closed-" + i).build());
+                grpc.send(message.setLiteTopic("open").build());
+            }
+            Thread.sleep(500);
+            assertThatThrownBy(() -> grpc.send(message.build())).hasMessageContaining("group " + group + " lags by 11");
+        }
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void aNewLeaderGoesOnRefusing() throws Exception {
         create(3);
