@@ -700,6 +700,7 @@
                   <log.damages>10000</log.damages>
                   <state.damages>2000</state.damages>
                   <state.steps>10000</state.steps>
+                  <timer.model.steps>50000</timer.model.steps>
                   <planted.all-seeds>true</planted.all-seeds>
                   <lite.seeds>2000</lite.seeds>
                   <fuzz.percent>100</fuzz.percent>

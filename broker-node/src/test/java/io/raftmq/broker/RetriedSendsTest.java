@@ -17,6 +17,7 @@ import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.wire.KeyedPartition;
 import io.raftmq.meta.record.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,6 +101,30 @@ class RetriedSendsTest {
 
             assertThat(send(two, request)).isEqualTo(first);
             assertThat(stored("plain")).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void aLateGrpcRetryDoesNotReplaceANewerTimer() throws Exception {
+        SendMessageRequest.Builder older = grpcSend("plain", 70);
+        SendMessageRequest.Builder newer = grpcSend("plain", 90);
+        for (SendMessageRequest.Builder request : List.of(older, newer)) {
+            request.getMessagesBuilder(0)
+                    .putUserProperties("raftmq.timer-key", "order-17")
+                    .getSystemPropertiesBuilder()
+                    .setMessageType(MessageType.DELAY)
+                    .getDeliveryTimestampBuilder()
+                    .setSeconds(Instant.now().getEpochSecond() + 3_600);
+        }
+        try (GrpcProbe one = grpc(1);
+                GrpcProbe two = grpc(2)) {
+            SendMessageResponse first = send(one, older);
+            long kept = send(one, newer).getEntries(0).getOffset();
+            assertThat(send(two, older)).isEqualTo(first);
+            assertThat(client.admin().timers(new TopicPartition("plain", KeyedPartition.of("order-17", 4)), null, 100))
+                    .extracting(timer -> timer.messageId().offset())
+                    .contains(kept)
+                    .doesNotContain(first.getEntries(0).getOffset());
         }
     }
 

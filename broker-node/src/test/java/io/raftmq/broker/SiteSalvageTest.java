@@ -71,6 +71,7 @@ final class SiteSalvageTest {
                                 == 2);
                 admin.resolveTransaction(conflicting, TransactionDecision.ROLLBACK);
                 admin.deleteTopic("deleted");
+                orders.client().producer().send(keyedTimer("set again", 3));
                 run(0, "restore --topic uncopied --partition 0 --yes " + dir.resolve("backup"));
                 refusesWrongInput();
                 previews();
@@ -153,7 +154,7 @@ final class SiteSalvageTest {
 
     private void writeAroundTheCut(SiteCluster sites) throws Exception {
         try (Orders orders = Orders.at(cluster.node(1))) {
-            for (String topic : List.of("orders", "timed", "held", "deleted")) {
+            for (String topic : List.of("orders", "timed", "held", "deleted", "keyed")) {
                 orders.client()
                         .admin()
                         .createTopic(topic, 1, TopicSettings.defaults().withDedupeWindow(Duration.ofSeconds(1)));
@@ -175,6 +176,7 @@ final class SiteSalvageTest {
             Orders.command(cluster.node(1), 0, "backup create " + dir.resolve("backup"));
             producer.send(message("uncopied", "after the backup").build());
             producer.send(message("orders", "copied").build());
+            producer.send(keyedTimer("extended", 0));
             Transaction copied = begin(transactions, "copied");
             Transaction conflict = begin(transactions, "conflict");
             conflicting = conflict.ids().get(0);
@@ -215,6 +217,8 @@ final class SiteSalvageTest {
             admin.cancelTimer(
                     producer.send(message("timed", "cancelled").deliverAt(due).build())
                             .messageId());
+            producer.send(keyedTimer("extended", 1));
+            producer.send(keyedTimer("set again", 2));
             sendDelayWithWrongClock();
             copied.commit();
             conflict.commit();
@@ -254,11 +258,11 @@ final class SiteSalvageTest {
 
     private void previews() {
         assertThat(run(0, salvage(3, 2, 1)))
-                .contains("Found 457 messages and 2 timers", "Topics to create: new", "Skipped deleted")
+                .contains("Found 457 messages and 4 timers", "Topics to create: new", "Skipped deleted")
                 .containsPattern(open + " +held +open +payments")
                 .containsPattern("held +conflict")
                 .doesNotContain("may have more");
-        assertThat(admin.listTopics()).containsExactlyInAnyOrder("orders", "timed", "held", "uncopied");
+        assertThat(admin.listTopics()).containsExactlyInAnyOrder("orders", "timed", "held", "uncopied", "keyed");
         assertThat(bodies("held")).isEmpty();
     }
 
@@ -299,6 +303,10 @@ final class SiteSalvageTest {
         Nodes.await(
                 "the overdue timers fire", () -> admin.timers(TIMED, null, 10).size() == 1);
         assertThat(bodies("timed")).containsExactly("copied", "fired");
+        assertThat(admin.timers(new TopicPartition("keyed", 0), null, 10))
+                .as("the newest timer of each key")
+                .extracting(timer -> timer.deliverAt())
+                .containsExactly(due.plusSeconds(1), due.plusSeconds(3));
         assertThat(admin.timers(TIMED, null, 10).get(0).deliverAt()).isEqualTo(due);
         assertThat(admin.describeTopic("new").orElseThrow().settings().retention())
                 .isEqualTo(Duration.ofDays(9));
@@ -314,6 +322,13 @@ final class SiteSalvageTest {
         assertThat(run(0, salvage(1, 2, 3) + " --confirm --json"))
                 .contains("\"state\":\"done\",\"messages\":0,\"timers\":0");
         assertThat(bodies("orders")).isEmpty();
+    }
+
+    private Message keyedTimer(String key, int seconds) {
+        return message("keyed", key)
+                .timerKey(key)
+                .deliverAt(due.plusSeconds(seconds))
+                .build();
     }
 
     private static Transaction begin(TransactionProducer transactions, String body) {

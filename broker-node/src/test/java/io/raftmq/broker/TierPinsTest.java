@@ -44,8 +44,11 @@ class TierPinsTest {
     @Test
     void aPendingTimerStaysLocalWhileTheLogIsCutPastIt() throws Exception {
         GroupId id = new GroupId(tier.createTopic("timed", 1), 0);
-        producer.send(
-                Message.builder("timed").body("later").delay(Duration.ofDays(1)).build());
+        producer.send(Message.builder("timed")
+                .body("later")
+                .key("order-17")
+                .delay(Duration.ofDays(1))
+                .build());
         sendAndArchive("timed");
         boolean local = tier.onLeader(id, machine -> {
             long heldId = machine.waiting().timers(0, 0, 1).get(0).heldId();
@@ -55,6 +58,7 @@ class TierPinsTest {
                     >= machine.localRaftIndex();
         });
         assertThat(local).isTrue();
+        assertThat(tier.client().admin().cancelTimers("timed", "order-17")).isOne();
     }
 
     @Test

@@ -124,6 +124,15 @@ class UserIsolationTest {
     }
 
     @Test
+    void timerKeysAreRefusedBelowTheirFeatureLevel() {
+        Message keyed =
+                Message.builder("upgraded").timerKey("k").delay(PATIENCE).build();
+        assertThatThrownBy(() -> shop.producer().send(keyed)).hasMessageContaining("needs feature level 5");
+        assertThatThrownBy(() -> shop.admin().cancelTimers("upgraded", "k"))
+                .hasMessageContaining("needs feature level 5");
+    }
+
+    @Test
     void noOwnerIsRecordedBelowFeatureLevelThree() {
         assertThat(kiosk.admin().cancelTimer(timerOfLevelTwo)).isTrue();
     }

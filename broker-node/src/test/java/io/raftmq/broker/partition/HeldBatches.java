@@ -4,9 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.raftmq.broker.partition.model.CheckedBatch;
+import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.TimerKeys;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,21 @@ public final class HeldBatches {
         for (long due : dues) {
             builder.append(message(lane, due));
         }
+        return checked(builder, producer, sequence);
+    }
+
+    static CheckedBatch of(long producer, long sequence, List<MessageRecord> messages) {
+        RecordBatchBuilder builder = new RecordBatchBuilder(ByteBufAllocator.DEFAULT, 64);
+        messages.forEach(builder::append);
+        return checked(builder, producer, sequence);
+    }
+
+    static CheckedBatch keyed(long producer, long sequence, String timerKey, long due) {
+        return of(producer, sequence, List.of(message(null, due).withProperties(Map.of(TimerKeys.PROPERTY, timerKey))))
+                .withTimerKey(timerKey, HeldAccess.ALL);
+    }
+
+    private static CheckedBatch checked(RecordBatchBuilder builder, long producer, long sequence) {
         ByteBuf built = builder.build(BatchHeader.CODEC_NONE);
         RecordBatchBuilder.stamp(built, producer, 0, sequence);
         ByteBuffer bytes = ByteBuffer.wrap(ByteBufUtil.getBytes(built));

@@ -109,6 +109,20 @@ final class PartitionSalvageTest {
     }
 
     @Test
+    void aTimerThatWasReplacedAfterTheLossDoesNotComeBack() {
+        p.committed(p.leader.decideProduce(HeldBatches.timed(p.now + 500), p.now));
+        long lost = p.index;
+        for (int i = 0; i < 3; i++) {
+            p.committed(p.leader.decideProduce(HeldBatches.keyed(5, i, "order-17", p.now + 1_000 + i), p.now));
+        }
+        TestPartition after = new TestPartition();
+        salvage(entries(), lost, after);
+        assertThat(after.machine.waiting().timers(0, 0, 10))
+                .extracting(timer -> timer.dueMs())
+                .containsExactly(p.now + 1_002);
+    }
+
+    @Test
     void withoutALossTheStateIsThatOfAnyReplica() {
         RandomPartitionLog log = new RandomPartitionLog(new Random(SEED), 1_500);
         TestPartition after = new TestPartition();

@@ -73,6 +73,22 @@ class SpringMessagesTest {
     }
 
     @Test
+    void aTimerKeyIsSentAndNotForwarded() {
+        runner.run(context -> {
+            context.getBean(RaftMqTemplate.class)
+                    .send(
+                            "orders",
+                            order().setHeader(RaftMqHeaders.MESSAGE_GROUP, null)
+                                    .setHeader(RaftMqHeaders.DELAY, "30m")
+                                    .setHeader(RaftMqHeaders.TIMER_KEY, "order-17")
+                                    .build());
+            assertThat(fake.sent.get(0).properties()).containsEntry("raftmq.timer-key", "order-17");
+            assertThat(fake.deliver("forward", fake.sent.get(0))).isEqualTo(ConsumeResult.SUCCESS);
+            assertThat(fake.sent.get(1).properties()).doesNotContainKey(RaftMqHeaders.TIMER_KEY);
+        });
+    }
+
+    @Test
     void headersAreSentAndAForwardedMessageIsNeitherDelayedNorDeduplicated() {
         runner.run(context -> {
             context.getBean(RaftMqTemplate.class)

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.raftmq.broker.api.InflatedBodies;
+import io.raftmq.client.MessageId;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.net.Reply;
@@ -20,7 +21,9 @@ import io.raftmq.client.wire.proto.FetchOffsetRequest;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
 import io.raftmq.client.wire.proto.FetchRequest;
 import io.raftmq.client.wire.proto.FetchResponse;
+import io.raftmq.client.wire.proto.FindTimersRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
+import io.raftmq.meta.record.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,6 +179,21 @@ public record TargetPartition(Target target, TopicDescription topic, int partiti
                 messages, messages.stream().mapToInt(RecordBatchBuilder::sizeOf).sum());
         RecordBatchBuilder.stamp(batch, BatchHeader.NO_PRODUCER, 0, 0);
         return target.produce(topic, partition, batch);
+    }
+
+    /** The pending timers that have this timer key; none below the feature level of timer keys. */
+    public List<MessageId> timersOf(String timerKey) {
+        if (target.featureLevel() < FeatureLevel.TIMER_KEYS) {
+            return List.of();
+        }
+        FindTimersRequest request = FindTimersRequest.newBuilder()
+                .setTopicUid(topic.uid())
+                .setPartition(partition)
+                .setTimerKey(timerKey)
+                .build();
+        return target.call(topic, partition, ApiKey.FIND_TIMERS, request).header().getHeldIdsList().stream()
+                .map(id -> new MessageId(topic.uid(), partition, id, true))
+                .toList();
     }
 
     private static ByteBuf batch(List<MessageRecord> messages, int bytes) {

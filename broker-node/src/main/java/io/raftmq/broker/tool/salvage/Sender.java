@@ -1,11 +1,16 @@
 package io.raftmq.broker.tool.salvage;
 
 import io.raftmq.broker.tool.migrate.TargetPartition;
+import io.raftmq.client.Admin;
+import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageQuery;
+import io.raftmq.client.MessageTrace;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;
+import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.TimerKeys;
 import io.raftmq.client.wire.proto.ProduceResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,11 +82,36 @@ final class Sender {
                     .takeWhile(copy -> copy.original().kind() != Stranded.Kind.TIMER)
                     .count();
             List<Copy> batch = pending.subList(0, (int) Math.max(1, untimed));
-            retry(again -> send(batch, again));
+            String timerKey = TimerKeys.of(batch.get(0).record());
+            if (timerKey == null || SystemTopic.holdsCopies(partition.topic().name())) {
+                retry(again -> send(batch, again));
+            } else {
+                sendKeyedTimer(batch.get(0), timerKey);
+            }
             batch.clear();
         }
         pendingBytes = 0;
         retry(again -> journal.append(Journal.State.SENT, originals));
+    }
+
+    /** Of a key's timers in both histories, only the newest stays. The older ones go last, so that an interruption leaves one. */
+    private void sendKeyedTimer(Copy timer, String timerKey) {
+        Admin admin = partition.target().admin();
+        Stranded original = timer.original();
+        List<MessageId> older = new ArrayList<>();
+        for (MessageId id : partition.timersOf(timerKey)) {
+            MessageView pending = admin.trace(id).map(MessageTrace::message).orElse(null);
+            if (pending != null && original.isOlderThan(pending)) {
+                done.accept(original, false);
+                return;
+            } else if (pending != null
+                    && !original.fingerprint().equals(pending.properties().get(Stranded.PROPERTY))) {
+                older.add(id);
+            }
+        }
+        List<Copy> batch = new ArrayList<>(List.of(timer));
+        retry(again -> send(batch, again));
+        older.forEach(admin::cancelTimer);
     }
 
     private void send(List<Copy> batch, boolean again) {

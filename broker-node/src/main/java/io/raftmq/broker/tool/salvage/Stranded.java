@@ -3,6 +3,7 @@ package io.raftmq.broker.tool.salvage;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.client.MessageId;
+import io.raftmq.client.MessageView;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.store.GroupId;
 import java.nio.ByteBuffer;
@@ -92,5 +93,12 @@ record Stranded(
                 message.transactionId(),
                 message.reconsumeTimes(),
                 message.ttlMs() == MessageRecord.UNSET ? MessageRecord.UNSET : Math.max(1, message.ttlMs() - ageMs));
+    }
+
+    /** A salvaged copy was stored long after it was sent, so its born time counts. */
+    boolean isOlderThan(MessageView other) {
+        return other.properties().containsKey(PROPERTY)
+                ? message.bornMs() < other.bornTime().toEpochMilli()
+                : storeTimeMs < other.storeTime().toEpochMilli();
     }
 }

@@ -19,7 +19,7 @@ class ApiKindsTest {
 
     private static final String OTHER_READS = """
             DESCRIBE_CONFIG BACKUP_METADATA BACKUP_USERS BACKUP_PARTITION LIST_AUDIT LIST_USERS NODE_DIAGNOSTICS LIST_DEAD_LETTERS
-            FIND_MESSAGES TRACE_MESSAGE RESTORE_SURVEY DESCRIBE_SITE
+            FIND_MESSAGES FIND_TIMERS TRACE_MESSAGE RESTORE_SURVEY DESCRIBE_SITE
             """;
 
     /** Applications' traffic, and the data of a restore, whose start is audited. */

@@ -18,6 +18,7 @@ import org.apache.rocketmq.client.apis.producer.Producer;
 import org.apache.rocketmq.client.apis.producer.SendReceipt;
 import org.apache.rocketmq.client.apis.producer.Transaction;
 import org.apache.rocketmq.client.apis.producer.TransactionResolution;
+import org.apache.rocketmq.client.java.impl.producer.SendReceiptImpl;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -87,6 +88,36 @@ class ProducerTest {
                 .isEmpty();
         assertThatThrownBy(() -> producer.recallMessage(fixture.topic, "forged"))
                 .hasMessageContaining("recall handle");
+    }
+
+    @Test
+    void timersAreReplacedAndCancelledByKey() throws Exception {
+        SimpleConsumer consumer = fixture.partitions(3).simple();
+        Producer producer = fixture.producer();
+        long now = System.currentTimeMillis();
+        for (int i = 0; i < 40; i++) {
+            producer.send(fixture.message("replaced")
+                    .addProperty("raftmq.timer-key", "order-" + i % 2)
+                    .setDeliveryTimestamp(now + LONG.toMillis())
+                    .build());
+        }
+        producer.send(fixture.message("due")
+                .addProperty("raftmq.timer-key", "order-0")
+                .setDeliveryTimestamp(now - 1)
+                .build());
+        assertThat(bodies(receive(consumer, 1, LONG))).containsExactly("due");
+        for (int pending = 0; pending < 2; pending++) {
+            SendReceipt receipt = producer.send(fixture.message("paid")
+                    .addProperty("raftmq.cancel-timer", "order-" + pending)
+                    .build());
+            assertThat(((SendReceiptImpl) receipt).getOffset()).isEqualTo(pending);
+        }
+        assertThatThrownBy(() -> producer.send(fixture.message("fifo")
+                        .addProperty("raftmq.timer-key", "order-0")
+                        .setMessageGroup("customer")
+                        .build()))
+                .hasMessageContaining("cannot have a message group");
+        assertThat(consumer.receive(1, LONG)).isEmpty();
     }
 
     @Test
