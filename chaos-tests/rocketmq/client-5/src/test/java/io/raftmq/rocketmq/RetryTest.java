@@ -150,6 +150,7 @@ class RetryTest {
 
         MessageExt dead = deadLetter();
         assertThat(attempts).extracting(MessageExt::getMsgId).hasSize(3).containsOnly(dead.getMsgId());
+        assertThat(attempts).allMatch(each -> "3".equals(each.getProperty("_SYS_MSG_PRIORITY_")));
         assertThat(Broker.shared().raftmq("consume", "--topic", "%DEAD%" + group, "--count", "1"))
                 .contains("from-native");
     }
