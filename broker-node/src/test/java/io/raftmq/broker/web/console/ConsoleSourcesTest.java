@@ -27,7 +27,7 @@ class ConsoleSourcesTest {
     @Test
     void bothLanguagesHaveTheSameKeysAndArguments() {
         assertThat(Texts.CHINESE.keys()).isEqualTo(Texts.ENGLISH.keys());
-        List<String> marks = List.of("①", "②", "③");
+        List<String> marks = List.of("①", "②", "③", "④");
         for (String key : Texts.ENGLISH.keys()) {
             for (String mark : marks) {
                 assertThat(Texts.CHINESE.get(key, marks).contains(mark))
