@@ -2,15 +2,23 @@ package io.raftmq.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.client.FailureCode;
+import io.raftmq.client.Filter;
+import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RaftMqException;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.User;
 import io.raftmq.client.UserChange;
 import io.raftmq.client.wire.scram.ClusterKey;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -275,5 +283,25 @@ class GatewayAccessTest {
             gateway.admin().deleteUser("temp");
             temp.awaitClose();
         }
+    }
+
+    @Test
+    void aCanaryNeedsAGrantForItsTopicAndThePropertyAnAdministrator() {
+        gateway.createUser("tester", false, new User.Grants(List.of(), List.of(), List.of("trial")));
+        gateway.admin().setCanaryProperty("trial", "env");
+        try (RaftMqClient tester = gateway.connect("tester", GuardedGateway.PASSWORD);
+                SimpleConsumer canary = tester.simpleConsumer(SimpleConsumerOptions.builder("trial")
+                        .subscribe("payroll", Filter.sql("env = 'gray'"))
+                        .build())) {
+            for (Runnable denied : List.<Runnable>of(
+                    () -> tester.admin().setCanaryProperty("trial", "none"),
+                    () -> canary.receive(1, Duration.ofSeconds(10), Duration.ZERO))) {
+                assertThatThrownBy(denied::run)
+                        .isInstanceOfSatisfying(
+                                RaftMqException.class,
+                                refusal -> assertThat(refusal.code()).isEqualTo(FailureCode.FORBIDDEN));
+            }
+        }
+        assertThat(gateway.admin().groupCanaries("trial")).isEqualTo(new GroupCanaries("env", List.of()));
     }
 }

@@ -8,6 +8,7 @@ import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.Filter;
 import io.raftmq.client.GroupDescription;
+import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
@@ -16,6 +17,7 @@ import io.raftmq.client.PushConsumer;
 import io.raftmq.client.PushConsumerOptions;
 import io.raftmq.client.PushMode;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
@@ -25,6 +27,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,6 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class MemberFiltersTest {
     private static final Duration LEASE = Duration.ofMinutes(5);
     private static final Duration WAIT = Duration.ofMillis(100);
+    private static final String GRAY = "sql: env = 'g'";
 
     @RegisterExtension
     static final SharedCluster cluster = new SharedCluster(1, Map.of("grpc.port", "0"));
@@ -235,6 +241,88 @@ class MemberFiltersTest {
         }
     }
 
+    @Test
+    void canariesThatRunAloneKeepTheOtherMessagesAndTheirOrder() throws Exception {
+        setCanaryProperty("env");
+        try (SimpleConsumer gray = member(GRAY, 0);
+                SimpleConsumer blue = member("sql: env IN ('b')", 0)) {
+            send("key", "g1", "a1", "b1", "a2");
+            send(null, "a3", "g2");
+            gray.ack(expect(gray, "g1", "g2"));
+            assertThat(blue.receive(10, LEASE, WAIT)).isEmpty();
+            assertThat(client.admin().describeGroup(name).orElseThrow().conflicts())
+                    .singleElement()
+                    .asString()
+                    .contains("only canaries");
+
+            try (SimpleConsumer stable = client.simpleConsumer(options("*", 0))) {
+                List<MessageView> got = new ArrayList<>();
+                Nodes.await("two messages", () -> got.addAll(stable.receive(10, LEASE, WAIT)) && got.size() >= 2);
+                assertThat(got).extracting(MessageView::bodyAsString).containsExactlyInAnyOrder("a1", "a3");
+                stable.ack(got);
+                assertThat(stable.receive(10, LEASE, WAIT)).isEmpty();
+                blue.ack(expect(blue, "b1"));
+                stable.ack(expect(stable, "a2"));
+                assertThat(client.admin().describeGroup(name).orElseThrow().conflicts())
+                        .isEmpty();
+            }
+            assertThat(progress().filtered()).isZero();
+        }
+    }
+
+    @Test
+    void aParkedReceiveFollowsTheCanaryProperty() throws Exception {
+        try (SimpleConsumer stable = member("*", 0);
+                SimpleConsumer idle = member(GRAY, 0)) {
+            FutureTask<List<MessageView>> parked =
+                    new FutureTask<>(() -> stable.receive(10, LEASE, Duration.ofSeconds(20)));
+            new Thread(parked).start();
+            Thread.sleep(200);
+            setCanaryProperty("env");
+            send(null, "g1");
+            Thread.sleep(500);
+            assertThat(parked).isNotDone();
+
+            setCanaryProperty("none");
+            assertThat(parked.get(10, TimeUnit.SECONDS))
+                    .extracting(MessageView::bodyAsString)
+                    .containsExactly("g1");
+        }
+    }
+
+    @Test
+    void aHungCanaryThatStopsTheOthersIsReported() throws Exception {
+        setCanaryProperty("env");
+        try (SimpleConsumer stable = member("a || g", 0);
+                SimpleConsumer hung = member(GRAY, 0)) {
+            for (int batch = 0; batch < 21; batch++) {
+                send(
+                        null,
+                        IntStream.range(batch * 1_000, (batch + 1) * 1_000)
+                                .mapToObj(i -> (i % 2 == 0 ? "g" : "x") + i)
+                                .toArray(String[]::new));
+            }
+            Nodes.await("a refusal", () -> {
+                try {
+                    assertThat(stable.receive(10, LEASE, WAIT)).isEmpty();
+                    return false;
+                } catch (RaftMqException full) {
+                    assertThat(full).hasMessageContaining("wait for members with other filters");
+                    return true;
+                }
+            });
+            Nodes.await(
+                    "the report",
+                    () -> client.admin().groupRefusals(name).stream()
+                            .map(HiddenRefusal::reason)
+                            .anyMatch(reason -> reason.contains("wait for a canary")));
+        }
+    }
+
+    private void setCanaryProperty(String property) {
+        client.admin().setCanaryProperty(name, property);
+    }
+
     private PushConsumer exclusive(String filter, List<String> got) {
         return client.pushConsumer(
                 PushConsumerOptions.builder(name)
@@ -266,6 +354,7 @@ class MemberFiltersTest {
         producer.sendBatch(Stream.of(bodies)
                 .map(body -> Message.builder(name)
                         .tag(body.substring(0, 1))
+                        .property("env", body.substring(0, 1))
                         .uniqueId(body)
                         .body(body))
                 .map(message -> (messageGroup == null ? message : message.messageGroup(messageGroup)).build())

@@ -25,6 +25,11 @@ public interface Filter {
         return equals(ALL) || equals(other);
     }
 
+    /** Whether it matches only messages in which the property has one of some listed values; true is certain. */
+    default boolean requiresValueOf(String property) {
+        return false;
+    }
+
     /** A text that equal filters, and no others, have in common. */
     default String normalForm() {
         return toString();

@@ -88,6 +88,11 @@ record RocketMqSql(Filter asRocketMq, @Nullable Filter asNative) implements Filt
                 : (asNative != null && asNative.covers(other)) || asRocketMq.covers(other);
     }
 
+    @Override
+    public boolean requiresValueOf(String property) {
+        return asRocketMq.requiresValueOf(property) && (asNative == null || asNative.requiresValueOf(property));
+    }
+
     boolean isCoveredBy(Filter other) {
         return other.covers(asRocketMq) && (asNative == null || other.covers(asNative));
     }

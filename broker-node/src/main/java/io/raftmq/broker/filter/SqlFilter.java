@@ -92,6 +92,37 @@ final class SqlFilter implements Filter {
                         || filter.parts("AND").containsAll(parts("AND")));
     }
 
+    @Override
+    public boolean requiresValueOf(String property) {
+        return requiresValue(condition, new Operand.Property(property));
+    }
+
+    private static boolean requiresValue(Condition condition, Operand.Property property) {
+        if (condition instanceof Condition.All all) {
+            return all.parts().stream().anyMatch(part -> requiresValue(part, property));
+        } else if (condition instanceof Condition.Any any) {
+            return any.parts().stream().allMatch(part -> requiresValue(part, property));
+        } else if (condition instanceof Predicate.InTexts in) {
+            return !in.negated() && in.property().equals(property);
+        } else if (condition instanceof Predicate.InNumbers in) {
+            return !in.negated() && in.property().equals(property);
+        } else if (condition instanceof Predicate.Compare test) {
+            return equalsConstant(property, test.left(), test.comparison(), test.right());
+        }
+        return condition instanceof RocketMqPredicate.Compare test
+                && equalsConstant(property, test.left(), test.comparison(), test.right());
+    }
+
+    private static boolean equalsConstant(
+            Operand.Property property, SqlNode left, Comparison comparison, SqlNode right) {
+        return comparison == Comparison.EQUAL
+                && ((left.equals(property) && isConstant(right)) || (right.equals(property) && isConstant(left)));
+    }
+
+    private static boolean isConstant(SqlNode node) {
+        return node instanceof Condition.Constant || (node instanceof Operand && !(node instanceof Operand.Property));
+    }
+
     private Set<Object> parts(String operator) {
         return normalForm instanceof Unordered form && form.operator().equals(operator)
                 ? form.parts()

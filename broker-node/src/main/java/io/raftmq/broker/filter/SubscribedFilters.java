@@ -44,12 +44,38 @@ public final class SubscribedFilters {
         return new Selection(own, awaited, retired);
     }
 
-    /** Matches what any member of the group wants of the topic. */
-    public static Filter anyOf(ConsumerGroup group, String topic) {
-        List<Filter> filters = group.sets().filtersOf(topic).stream()
+    /** The same with effective filters. */
+    public static Selection selection(ConsumerGroup group, String topic, Filter own, Canaries canaries) {
+        if (canaries.isEmpty()) {
+            return selection(group, topic, own);
+        }
+        List<Filter> awaited = canaries.othersThan(own, List.of());
+        List<Filter> retired = new ArrayList<>(canaries.othersThan(
+                own,
+                group.sets().filtersOf(topic).stream().map(FilterCache::get).toList()));
+        retired.removeAll(awaited);
+        return new Selection(canaries.effective(own), awaited, retired);
+    }
+
+    /** @param property the group's canary property; empty if it has none */
+    public static Canaries canaries(ConsumerGroup group, String topic, String property) {
+        return property.isEmpty() ? Canaries.NONE : Canaries.among(awaited(group, topic), property);
+    }
+
+    /** The filters of the members that are live or have just left. */
+    public static List<Filter> awaited(ConsumerGroup group, String topic) {
+        return group.sets().filtersOf(topic).stream()
                 .filter(text -> !group.sets().isRetired(topic, text))
                 .map(FilterCache::get)
                 .toList();
+    }
+
+    /** Matches what any member of the group wants of the topic. */
+    public static Filter anyOf(ConsumerGroup group, String topic, String canaryProperty) {
+        if (canaries(group, topic, canaryProperty).stable().contains(Filter.ALL)) {
+            return Filter.ALL;
+        }
+        List<Filter> filters = awaited(group, topic);
         if (filters.size() <= 1) {
             return filters.isEmpty() ? FilterCache.get(group.subscriptions().getOrDefault(topic, "*")) : filters.get(0);
         }

@@ -28,6 +28,22 @@ public record Refusal(
                 "Finish or roll back the deployment. To keep both filters, copy the group with raftmq group clone and use one group for each.");
     }
 
+    /** A canary or a stable member is given nothing, because too many messages wait for the other kind. */
+    public static Refusal ofCanaryBacklog(String group, String topic, boolean ofCanary) {
+        return new Refusal(
+                Kind.LIMIT,
+                "native",
+                group,
+                topic,
+                "",
+                ofCanary
+                        ? "a canary gets nothing, because too many messages wait for the stable members"
+                        : "the stable members get nothing, because too many messages wait for a canary",
+                ofCanary
+                        ? "Start or repair the stable members."
+                        : "Repair the canary, or stop it so that the stable members get its messages.");
+    }
+
     /** A reader of a group's dead letters gets none of those in the group's former topics that it has no grant for. */
     public static Refusal ofFormerTopics(String reader, String owner, String user, List<String> denied) {
         return new Refusal(

@@ -113,10 +113,7 @@ public final class ClassicDecider {
             store(name, queue, version, now);
         } else if (isInDoubt(request, queue)) {
             if (stale.ignores(request, queue)) {
-                return pipeline.afterAll(
-                        split == null
-                                ? queue
-                                : split.view(queue, request.getFilters().getOwn(), false));
+                return pipeline.afterAll(split == null ? queue : split.view(queue, request.getFilters(), false));
             }
             if ((split == null && !FormerOwners.hasOtherFollowers(Client.of(request), queue, now.groupMs()))
                     || queue.offset() > queue.marks().movedFrom()) {
@@ -253,6 +250,7 @@ public final class ClassicDecider {
         String name = request.getGroup();
         String client = request.getClientId();
         long own = request.getFilters().getOwn();
+        long lock = QueueLocks.filterOf(request.getFilters());
         boolean reader = split.isReader(client, own);
         if (own != 0 && !reader) {
             // It may follow this filter's position, and later return to its former filter.
@@ -262,23 +260,27 @@ public final class ClassicDecider {
         switch (request.getAction()) {
             case CLASSIC_LOCK -> {
                 if (own != 0 || queue.holder().equals(client)) {
-                    next = locks.take(name, next, client, own, now.leadingMs());
+                    next = locks.take(name, next, client, lock, now.leadingMs());
                 }
             }
             case CLASSIC_UNLOCK -> next = locks.release(next, client);
             case CLASSIC_ADVANCE, CLASSIC_SEEK -> {
                 if (own != 0 && !client.isEmpty() && queue.holder().equals(client)) {
                     // A lock from before the split keeps all filters out, until it becomes that of its holder's filter.
-                    next = locks.take(name, next, client, own, now.leadingMs());
+                    next = locks.take(name, next, client, lock, now.leadingMs());
                 }
                 long start = pipeline.view().head.logStart();
                 long offset = Math.max(request.getOffset(), start);
+                if (request.getFilters().getCanary()) {
+                    // Its position may have passed unmatched messages since its last one.
+                    offset = Math.max(offset, split.of(own));
+                }
                 if (queue.offset() != CommittedOffset.NONE && queue.offset() < start && !reader) {
                     next = next.at(start);
                 } else if (reader
-                        && QueueLocks.rival(next, client, own).isEmpty()
+                        && QueueLocks.rival(next, client, lock).isEmpty()
                         && (!request.getOnlyIfHolder()
-                                || QueueLocks.holder(next, own).equals(client))
+                                || QueueLocks.holder(next, lock).equals(client))
                         && (request.getAction() == ClassicAction.CLASSIC_SEEK || offset >= split.of(own))) {
                     if (isOutOfRange(request)) {
                         return outOfRange(request);
@@ -287,11 +289,14 @@ public final class ClassicDecider {
                 }
             }
             default -> {
-                return pipeline.afterAll(split.view(queue, own, own != 0 && !reader && queue.offset() >= 0));
+                return pipeline.afterAll(
+                        split.view(queue, request.getFilters(), own != 0 && !reader && queue.offset() >= 0));
             }
         }
         Decision<ClassicQueue> stored = store(name, next, version, now);
-        return stored instanceof Decision.Refused ? stored : pipeline.afterAll(split.view(next, own, false));
+        return stored instanceof Decision.Refused
+                ? stored
+                : pipeline.afterAll(split.view(next, request.getFilters(), false));
     }
 
     private boolean isOutOfRange(ClassicQueueRequest commit) {
@@ -514,11 +519,14 @@ public final class ClassicDecider {
         if (split == null || own == 0) {
             return lost.check(pull, offset, queue, now.groupMs());
         }
-        String rival = QueueLocks.rival(queue, pull.getClientId(), own);
+        String rival = QueueLocks.rival(queue, pull.getClientId(), QueueLocks.filterOf(pull.getFilters()));
         if (!rival.isEmpty()) {
             return fenced(name, rival);
         }
         if (split.isReader(pull.getClientId(), own)) {
+            if (pull.hasUnmatchedFrom() && offset <= applied.head.endOffset()) {
+                split.passUnmatched(own, pull.getUnmatchedFrom(), offset);
+            }
             return null;
         }
         if (offset != Math.max(split.of(own), applied.head.logStart())

@@ -47,10 +47,20 @@ final class FilterPositions {
 
     void admit(String client, long filter) {
         readers.put(client, filter);
+        if (soleReader.equals(client)) {
+            soleReader = ""; // it begins another split
+        }
     }
 
     void dismiss(String client) {
         readers.remove(client);
+    }
+
+    /** Moves the filter over messages of which it matches none, if it has finished all before them. */
+    void passUnmatched(long filter, long from, long to) {
+        if (from <= of(filter) && of(filter) < to) {
+            positions.put(filter, to);
+        }
     }
 
     /** Returns the offset to store. */
@@ -68,12 +78,12 @@ final class FilterPositions {
     }
 
     /** The queue as the members with this filter see it. */
-    ClassicQueue view(ClassicQueue queue, long filter, boolean mustMove) {
+    ClassicQueue view(ClassicQueue queue, ClassicFilters filters, boolean mustMove) {
         return new ClassicQueue(
-                of(filter),
+                of(filters.getOwn()),
                 queue.resets(),
                 queue.resetPending() || mustMove,
-                QueueLocks.holder(queue, filter),
+                QueueLocks.holder(queue, QueueLocks.filterOf(filters)),
                 queue.marks());
     }
 }

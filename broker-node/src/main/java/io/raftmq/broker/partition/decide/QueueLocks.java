@@ -3,6 +3,7 @@ package io.raftmq.broker.partition.decide;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.state.PartitionState;
+import io.raftmq.client.wire.proto.ClassicFilters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -138,6 +139,11 @@ final class QueueLocks {
             }
         }
         return live.holder();
+    }
+
+    /** A member keeps its lock when a canary changes its effective filter. */
+    static long filterOf(ClassicFilters filters) {
+        return filters.getDeclared() != 0 ? filters.getDeclared() : filters.getOwn();
     }
 
     static String holder(ClassicQueue live, long filter) {

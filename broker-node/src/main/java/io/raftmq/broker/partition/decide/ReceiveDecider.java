@@ -243,7 +243,7 @@ final class ReceiveDecider {
                             && room(group).messages() <= 0
                             && !spills.tails().canMakeRoom(group, delivery)
                             && !StartProbe.is(request)
-                    ? tableFull(group, time)
+                    ? tableFull(group, sifting, time)
                     : answer(Received.NOTHING, waitFor);
         }
         long expired = sum(due.expired()) + fresh.expired();
@@ -356,7 +356,10 @@ final class ReceiveDecider {
         return new TableRoom(group, pipeline.limits());
     }
 
-    private Decision<Received> tableFull(ConsumerGroup group, long time) {
+    private Decision<Received> tableFull(ConsumerGroup group, @Nullable Sifting sifting, long time) {
+        if (sifting != null) {
+            sifting.noteTableFull();
+        }
         long untilVisible = group.outstanding().nextDeadline() - time;
         int parked = group.lanes().residentParkedMessages();
         String text = "consumer group " + group.name() + " has "
@@ -364,6 +367,7 @@ final class ReceiveDecider {
                 + group.outstanding().residentRuns()
                 + " runs that are unacked, or waiting behind unacked messages of their message groups (" + parked
                 + "); ack some to receive more"
+                + (sifting != null && sifting.hasLeftDue() ? ". Some wait for members with other filters" : "")
                 + (spills.isAllowed() ? "" : ". Waiting retries count until the cluster's feature level is raised to 3")
                 + (parked == 0 || spills.tails().isAllowed()
                         ? ""

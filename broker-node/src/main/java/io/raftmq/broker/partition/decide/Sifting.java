@@ -23,6 +23,7 @@ public final class Sifting {
     private final BitSet setAside = new BitSet(0);
     private long dismissed;
     private boolean leftDue;
+    private boolean tableFull;
 
     /**
      * The screens are those of a {@link io.raftmq.broker.filter.Selection}.
@@ -72,6 +73,15 @@ public final class Sifting {
     /** Whether messages that are due were left in the table. */
     public boolean hasLeftDue() {
         return leftDue;
+    }
+
+    /** Whether the receive was refused because the table is full, while messages for other members were due. */
+    public boolean isBlockedByOthers() {
+        return tableFull && leftDue && unchecked.isEmpty();
+    }
+
+    void noteTableFull() {
+        tableFull = true;
     }
 
     void leaveDue() {

@@ -3,6 +3,7 @@ package io.raftmq.broker.request.common;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.filter.BadFilterException;
+import io.raftmq.broker.filter.Canaries;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.FilterCache;
 import io.raftmq.broker.filter.Selection;
@@ -39,7 +40,7 @@ public final class GroupFilters {
      * @param group the metadata that they were taken from
      */
     public record Resolved(
-            Selection selection, long version, @Nullable ConsumerGroup group) {}
+            Selection selection, long version, @Nullable ConsumerGroup group, String canaryProperty) {}
 
     GroupFilters(Supplier<MetadataImage> image, HiddenRefusals refusals) {
         this.refusals = refusals;
@@ -71,14 +72,18 @@ public final class GroupFilters {
             failAsOutdated(call, request);
             return null;
         }
-        return group == null ? new Resolved(Selection.ALL, 0, null) : resolve(call, request, now, group);
+        return group == null ? new Resolved(Selection.ALL, 0, null, "") : resolve(call, request, now, group);
     }
 
     /** As {@link #get}, for a receive that has waited: outdated filters would skip messages that a new member wants. */
     public @Nullable Resolved refresh(Call call, ReceiveRequest request, Resolved before) {
         MetadataImage now = image.get();
         ConsumerGroup group = now.groups().get(DeadLetterNames.readerOf(request.getGroup()));
-        return group == null || group.equals(before.group()) ? before : resolve(call, request, now, group);
+        return group == null
+                        || (group.equals(before.group())
+                                && now.canaryPropertyOf(group.name()).equals(before.canaryProperty()))
+                ? before
+                : resolve(call, request, now, group);
     }
 
     private static @Nullable Resolved resolve(
@@ -97,9 +102,18 @@ public final class GroupFilters {
             return null;
         }
         Filter own = compile(call, text);
-        return own == null
-                ? null
-                : new Resolved(SubscribedFilters.selection(group, topic, own), asked == 0 ? 0 : group.version(), group);
+        if (own == null) {
+            return null;
+        }
+        String property = now.canaryPropertyOf(group.name());
+        Canaries canaries = request.getDeadLettersOf().isEmpty()
+                ? SubscribedFilters.canaries(group, topic, property)
+                : Canaries.NONE;
+        return new Resolved(
+                SubscribedFilters.selection(group, topic, own, canaries),
+                asked == 0 ? 0 : group.version(),
+                group,
+                property);
     }
 
     /** The filters of a fetch. For classic groups the gateway applies the others, since it knows their members first. */
@@ -110,6 +124,18 @@ public final class GroupFilters {
         return group == null || !group.isAssigned() || now.featureLevel() < FeatureLevel.MEMBER_SUBSCRIPTIONS
                 ? Selection.of(own)
                 : SubscribedFilters.selection(group, topic(now, request.getTopicUid()), own);
+    }
+
+    /** For a receive that is refused because messages for other members fill the group's table. */
+    public void reportFull(ReceiveRequest request, Resolved resolved) {
+        ConsumerGroup group = resolved.group();
+        String topic = topic(image.get(), request.getTopicUid());
+        if (group != null
+                && !SubscribedFilters.canaries(group, topic, resolved.canaryProperty())
+                        .isEmpty()) {
+            boolean canary = Canaries.isCanary(resolved.selection().own(), resolved.canaryProperty());
+            refusals.report(Refusal.ofCanaryBacklog(group.name(), topic, canary));
+        }
     }
 
     public void reportStopped(FetchRequest request) {

@@ -49,7 +49,7 @@ public final class WantedSearch {
 
     public static Filter filterOf(ConsumerGroup group, long topicUid, MetadataImage image) {
         return SubscribedFilters.anyOf(
-                group, image.topic(topicUid).map(Topic::name).orElse(""));
+                group, image.topic(topicUid).map(Topic::name).orElse(""), image.canaryPropertyOf(group.name()));
     }
 
     public void run(LeaderContext leader) {

@@ -179,6 +179,9 @@ final class ReceivePoll implements Poll {
                 retryAtMs = leader.nowMs() + refused.retryAfterMs();
                 return Attempt.WAITING; // an ack makes room, and with lanes a full table is nothing unusual
             }
+            if (sifting != null && sifting.isBlockedByOthers()) {
+                filters.reportFull(request, resolved);
+            }
             if (refused.code() == ErrorCode.STALE_SUBSCRIPTION && resolved.version() > 0) {
                 GroupFilters.failAsUnknown(call, request);
             } else {

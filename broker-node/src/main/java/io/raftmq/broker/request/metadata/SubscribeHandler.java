@@ -3,6 +3,7 @@ package io.raftmq.broker.request.metadata;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.filter.Canaries;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.FilterCache;
 import io.raftmq.broker.filter.SubscribedFilters;
@@ -47,6 +48,8 @@ final class SubscribeHandler implements ApiHandler<SubscribeRequest> {
             }
             reportDeniedLetters(call, request.getGroup(), subscription.getTopic());
             subscription.clearWider().clearNarrower().clearUnrelated();
+            subscription.setCanary(Canaries.isCanary(
+                    FilterCache.get(subscription.getFilter()), image.get().canaryPropertyOf(request.getGroup())));
             if (group != null && group.isAssigned()) {
                 compare(subscription, group);
             }

@@ -74,6 +74,11 @@ public final class ClientDirectory {
         consumers.keySet().forEach(listener);
     }
 
+    /** Runs the listeners for a group whose subscriptions have changed their meaning. */
+    public synchronized void refresh(String group) {
+        listeners.forEach(listener -> listener.accept(group));
+    }
+
     /**
      * Replaces what the connection has announced.
      *

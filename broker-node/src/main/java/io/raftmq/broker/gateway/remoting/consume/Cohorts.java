@@ -14,16 +14,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Groups whose members differ in their topics. A client divides each topic's queues among all members that the broker lists, so
  * nobody would read the share of a member that lacks the topic. It is therefore told only of its cohort: the members with the same
- * topics. A topic that several cohorts have is read by the largest, while the others stand by. In a {@linkplain FilterSplits split}
+ * topics. A topic that several cohorts have is read by the largest stable one, while the others stand by. In a {@linkplain FilterSplits split}
  * topic each filter counts as a topic of its own. In the retry topic each cohort has a {@link RetryShare}.
  *
- * <p>A member's queues stop at messages that only a wider filter matches. If that lasts, as beside a canary, the narrower members
+ * <p>A member's queues stop at messages that only a wider filter matches. If that lasts, the narrower members
  * stand by too. Thread-safe.
  */
 final class Cohorts {
@@ -32,6 +33,7 @@ final class Cohorts {
 
     private static final Comparator<Cohort> READER_FIRST = Comparator.<Cohort>comparingInt(
                     cohort -> cohort.standbyTopics().size())
+            .thenComparing(Cohort::canary)
             .thenComparingInt(cohort -> -cohort.ids().size())
             .thenComparingInt(cohort -> cohort.feeds().size())
             .thenComparing(cohort -> cohort.ids().get(0));
@@ -46,32 +48,35 @@ final class Cohorts {
 
     private final LongSupplier nanos;
     private final BooleanSupplier maySplit;
+    private final UnaryOperator<String> canaryProperty;
 
     /** The cohorts that apply once the filters have differed for {@link #WIDEST_AFTER}. */
     private record ByFilter(long sinceNanos, Map<String, Cohort> cohorts) {}
 
     private record Cohort(
             Set<Feed> feeds,
+            boolean canary,
             List<String> ids,
             Set<String> narrowerTopics,
             Set<String> standbyTopics,
             @Nullable RetryShare retries) {
         Cohort with(RetryShare share) {
-            return new Cohort(feeds, ids, narrowerTopics, standbyTopics, share);
+            return new Cohort(feeds, canary, ids, narrowerTopics, standbyTopics, share);
         }
     }
 
     /** What needs one reader: a topic, or one filter of a split topic. */
     private record Feed(String topic, Optional<Selector> selector) {}
 
-    Cohorts(LongSupplier nanos, BooleanSupplier maySplit) {
+    Cohorts(LongSupplier nanos, BooleanSupplier maySplit, UnaryOperator<String> canaryProperty) {
+        this.canaryProperty = canaryProperty;
         this.maySplit = maySplit;
         this.nanos = nanos;
     }
 
     /** @param members sorted by id */
     synchronized void changed(String group, List<Member> members) {
-        Set<String> split = Subscriptions.splitTopics(members);
+        Set<String> split = Subscriptions.splitTopics(members, canaryProperty.apply(group));
         awaitingLevel.remove(group);
         if (!split.isEmpty() && !maySplit.getAsBoolean()) {
             awaitingLevel.put(group, members);
@@ -94,7 +99,7 @@ final class Cohorts {
      *
      * @param narrower by member, the topics that it leaves to a wider filter
      */
-    private static @Nullable Map<String, Cohort> divide(
+    private @Nullable Map<String, Cohort> divide(
             String group, List<Member> members, Set<String> split, Map<String, Set<String>> narrower) {
         Map<List<?>, Cohort> byFeeds = new HashMap<>();
         Set<String> choosing = new HashSet<>();
@@ -108,10 +113,13 @@ final class Cohorts {
                                     each.getTopic(),
                                     split.contains(each.getTopic()) ? Selector.ifValid(each) : Optional.empty()))
                             .collect(Collectors.toSet());
+            boolean canary = feeds.stream()
+                    .flatMap(feed -> feed.selector().stream())
+                    .anyMatch(selector -> selector.isCanary(canaryProperty.apply(group)));
             Set<String> left = narrower.getOrDefault(member.id(), Set.of());
             byFeeds.computeIfAbsent(
                             List.of(feeds, left),
-                            key -> new Cohort(feeds, new ArrayList<>(), left, new HashSet<>(left), null))
+                            key -> new Cohort(feeds, canary, new ArrayList<>(), left, new HashSet<>(left), null))
                     .ids()
                     .add(member.id());
             if (choosesQueues(member)) {

@@ -11,10 +11,12 @@ public final class ConsumeHandlers {
     private ConsumeHandlers() {}
 
     public static void register(CommandTable table, GatewayContext context) {
+        CanaryProperties canaryProperties = new CanaryProperties(context);
         Subscriptions subscriptions = new Subscriptions(
                 context.clients()::members,
                 context.counters(),
-                group -> context.node().api().image().group(group));
+                group -> context.node().api().image().group(group),
+                canaryProperties::of);
         Rebalances rebalances = new Rebalances(context);
         PopGroups popGroups = new PopGroups(context);
         GroupReporter reporter = new GroupReporter(context, subscriptions, popGroups);
@@ -29,7 +31,7 @@ public final class ConsumeHandlers {
         PushGroups pushGroups = new PushGroups(System::nanoTime);
         BooleanSupplier maySplit =
                 () -> context.node().api().image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS;
-        Cohorts cohorts = new Cohorts(System::nanoTime, maySplit);
+        Cohorts cohorts = new Cohorts(System::nanoTime, maySplit, canaryProperties::of);
         RetryWaits retryWaits = new RetryWaits(System::nanoTime);
         FilterSplits splits = new FilterSplits(subscriptions, maySplit, System::nanoTime);
         context.every(Duration.ofSeconds(5), context.node().loops().next(), splits::evict);
@@ -49,7 +51,7 @@ public final class ConsumeHandlers {
         SubscriptionVersions versions = new SubscriptionVersions(context.clients());
         StalledResets resets = new StalledResets(rebalances);
         MembershipHandlers membership =
-                new MembershipHandlers(context, queues, unstored, versions, cohorts, popMembers);
+                new MembershipHandlers(context, queues, unstored, versions, cohorts, popMembers, reporter);
         membership.register(table);
         VipMembers vipMembers = new VipMembers(context, splits, rebalances);
         CommitHandlers commits = new CommitHandlers(

@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftmq.broker.filter.Canaries;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.client.wire.proto.ClassicFilters;
@@ -18,7 +19,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's topic is split while it has two filters of which neither covers the other, or any two beside a member that chooses
+ * A group's topic is split while it has a canary, two filters of which neither covers the other, or any two beside a member that chooses
  * its queues. Each filter then reads all queues at its own position, and requests tell the partitions which filter they are for. Thread-safe.
  */
 final class FilterSplits {
@@ -51,13 +52,17 @@ final class FilterSplits {
      */
     Optional<ClassicFilters> of(String group, String topic, @Nullable Member member) {
         Set<Filter> all = subscriptions.differing(group, topic);
-        if ((all.isEmpty() && (lastSplit.isEmpty() || !lastSplit.containsKey(List.of(group, topic))))
+        Canaries canaries = subscriptions.canaries(group, topic);
+        if ((all.isEmpty()
+                        && canaries.isEmpty()
+                        && (lastSplit.isEmpty() || !lastSplit.containsKey(List.of(group, topic))))
                 || !enabled.getAsBoolean()
                 || (member != null && member.consumer().getBroadcast())) {
             return Optional.empty();
         }
         // Filters that remain from a split are still at different positions, which a new leader would not know.
         boolean split = isSplit(all)
+                || !canaries.isEmpty()
                 || subscriptions.isSplit(group, topic)
                 || (all.size() > 1 && lastSplit.containsKey(List.of(group, topic)));
         if (split) {
@@ -68,6 +73,14 @@ final class FilterSplits {
             return Optional.of(filters.build());
         }
         Filter own = Subscriptions.of(member, topic).map(Selector::filter).orElse(null);
+        if (!canaries.isEmpty() && (own != null || !GroupAccess.isPush(member))) {
+            Filter declared = own == null ? Filter.ALL : own;
+            canaries.othersThan(declared, all).forEach(other -> filters.addOthers(id(other)));
+            return Optional.of(filters.setOwn(id(canaries.effective(declared)))
+                    .setDeclared(id(declared))
+                    .setCanary(canaries.filters().contains(declared))
+                    .build());
+        }
         if (own == null) {
             // A pull consumer need not subscribe, whereas a push consumer has just unsubscribed.
             return split || GroupAccess.isPush(member) ? Optional.of(filters.build()) : Optional.empty();
@@ -77,6 +90,23 @@ final class FilterSplits {
                 .filter(other -> !own.equals(other) && (Cohorts.choosesQueues(member) || !own.covers(other)))
                 .forEach(other -> filters.addOthers(id(other)));
         return Optional.of(filters.setOwn(id(own)).build());
+    }
+
+    /** Whether a pull has its filter's own position, so that it need not stop for other filters. */
+    boolean readsApart(String group, String topic, @Nullable Member member, PullFilter pull) {
+        ClassicFilters filters = of(group, topic, member).orElse(ClassicFilters.getDefaultInstance());
+        if (!filters.getSplit()) {
+            return false;
+        }
+        Filter declared = pull.own().filter();
+        if (member != null && !GroupAccess.isPush(member) && Cohorts.choosesQueues(member)) {
+            // Such a consumer announces all tags, and names its filter in each pull.
+            if (pull.canaries().isEmpty()) {
+                return true;
+            }
+            declared = Subscriptions.of(member, topic).map(Selector::filter).orElse(Filter.ALL);
+        }
+        return filters.getOwn() == id(pull.canaries().effective(declared));
     }
 
     void evict() {

@@ -48,8 +48,12 @@ final class GroupReporter {
     private static final Logger LOG = LoggerFactory.getLogger(GroupReporter.class);
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final int COALESCE_MS = 20;
+    /** A report that still has the canary, and arrives later, would have it awaited as after a crash. */
+    private static final int RETIRE_AFTER_MS = 200;
+
     private static final int MAX_IN_FLIGHT = 64;
     private static final int MAX_MEMBERS = 10_000;
+    private static final int MAX_CANARIES = 100;
     private static final int MAX_TOPICS = 1_000;
 
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9_.%|-]+");
@@ -105,6 +109,53 @@ final class GroupReporter {
                             .build())
                     .whenComplete((response, thrown) -> adding.remove(key));
         }
+    }
+
+    /** A canary that has shut down is not awaited. Behind a load balancer only this node knows that it has. */
+    void unregistered(@Nullable Member member) {
+        if (member != null
+                && context.open().getAsBoolean()
+                && !subscriptions.canaryProperty(member.consumer().getGroup()).isEmpty()) {
+            var unused = loop.schedule(() -> retireCanaries(member), RETIRE_AFTER_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void retireCanaries(Member member) {
+        String group = member.consumer().getGroup();
+        RegisterClassicGroupRequest.Builder request =
+                RegisterClassicGroupRequest.newBuilder().setGroup(group);
+        Map<String, Set<Selector>> inUse = subscriptions.inUse(group);
+        Subscriptions.selectors(List.of(member))
+                .forEach((topic, selectors) -> selectors.stream()
+                        .filter(selector -> isCanary(group, selector)
+                                && !inUse.getOrDefault(topic, Set.of()).contains(selector))
+                        .forEach(selector -> request.addRetired(subscription(group, topic, selector))));
+        if (request.getRetiredCount() > 0) {
+            var unused = register(request.build()).whenComplete((response, thrown) -> {
+                if (thrown != null) {
+                    LOG.info(
+                            "group {} awaits a canary that has shut down: {}",
+                            RefusedException.quote(group),
+                            Futures.cause(thrown).getMessage());
+                }
+            });
+        }
+    }
+
+    private boolean isCanary(String group, Selector selector) {
+        return selector.isCanary(subscriptions.canaryProperty(group));
+    }
+
+    private ClassicSubscription subscription(String group, String topic, Selector selector) {
+        ClassicSubscription.Builder subscription =
+                ClassicSubscription.newBuilder().setTopic(topic).setFilter(spelling(group, topic, selector));
+        if (isCanary(group, selector)) {
+            subscriptions.holders(group, TopicNames.toClient(topic), selector).stream()
+                    .limit(MAX_CANARIES)
+                    .map(GroupReporter::memberName)
+                    .forEach(subscription::addCanaries);
+        }
+        return subscription.build();
     }
 
     private void flush() {
@@ -214,10 +265,7 @@ final class GroupReporter {
         reportStops(group, inUse);
         inUse.forEach((topic, selectors) -> selectors.stream()
                 .limit(filters.containsKey(topic) ? SubscriptionSets.MAX_FILTERS_PER_TOPIC : 0)
-                .forEach(selector -> request.getMembersBuilder()
-                        .addFiltersBuilder()
-                        .setTopic(topic)
-                        .setFilter(spelling(group, topic, selector))));
+                .forEach(selector -> request.getMembersBuilder().addFilters(subscription(group, topic, selector))));
         return request.build();
     }
 
@@ -235,7 +283,10 @@ final class GroupReporter {
         HiddenRefusals refusals = context.node().refusals();
         Set<String> topics = new HashSet<>();
         inUse.forEach((topic, selectors) -> {
-            if (selectors.size() > 1) {
+            if (selectors.stream()
+                            .filter(selector -> !isCanary(group, selector))
+                            .count()
+                    > 1) {
                 topics.add(topic);
                 refusals.report(Refusal.ofOtherFilter("rocketmq", group, topic));
             }

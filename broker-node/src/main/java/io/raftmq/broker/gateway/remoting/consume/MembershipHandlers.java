@@ -40,6 +40,7 @@ final class MembershipHandlers {
     private final SubscriptionVersions versions;
     private final Cohorts cohorts;
     private final PopMembers pop;
+    private final GroupReporter groups;
     private final RefusalReporter reporter;
     private final DuplicateIds duplicates;
     private final AssignedConsumers assigned;
@@ -50,7 +51,9 @@ final class MembershipHandlers {
             UnstoredCommits unstored,
             SubscriptionVersions versions,
             Cohorts cohorts,
-            PopMembers pop) {
+            PopMembers pop,
+            GroupReporter groups) {
+        this.groups = groups;
         this.pop = pop;
         this.versions = versions;
         this.cohorts = cohorts;
@@ -131,6 +134,7 @@ final class MembershipHandlers {
         clients.requireOwner(group, request.text("clientID"), exchange.userName());
         assigned.forget(exchange.connection(), group);
         long began = System.nanoTime();
+        ClientDirectory.Member leaving = clients.member(group, request.text("clientID"));
         // The members that take its queues over must find its last commits.
         return queues.awaitEarlier(exchange, AWAIT_COMMITS_MS)
                 .thenCombine(pop.unregister(exchange, group), (done, left) -> {
@@ -141,6 +145,7 @@ final class MembershipHandlers {
                 .thenCompose(response -> {
                     long leftNanos = TimeUnit.MILLISECONDS.toNanos(AWAIT_COMMITS_MS) - (System.nanoTime() - began);
                     return exchange.onLoop(spread(exchange)
+                            .thenRun(() -> groups.unregistered(leaving))
                             .thenCombine(unstored.store(group), (known, stored) -> response)
                             .completeOnTimeout(response, leftNanos, TimeUnit.NANOSECONDS));
                 });

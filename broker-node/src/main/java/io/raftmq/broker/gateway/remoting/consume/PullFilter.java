@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.broker.filter.Canaries;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.Properties;
 import io.raftmq.broker.filter.Selection;
@@ -15,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param ownIsGuess the client has sent no heartbeat on this connection yet, so {@code own} is another member's
  * @param others the different filters of the group's other members, live or just gone
  * @param retries null unless the client gets only a part of this retry topic
+ * @param canaries those of the group in this topic
  */
 record PullFilter(
         Selector own,
         boolean ownIsGuess,
         List<Filter> others,
-        @Nullable RetryShare retries) {
+        @Nullable RetryShare retries,
+        Canaries canaries) {
     enum Verdict {
         DELIVER,
         SKIP,
@@ -29,11 +32,20 @@ record PullFilter(
     }
 
     static PullFilter of(Selector own) {
-        return new PullFilter(own, false, List.of(), null);
+        return new PullFilter(own, false, List.of(), null, Canaries.NONE);
     }
 
     PullFilter within(RetryShare share) {
-        return new PullFilter(own, ownIsGuess, others, share);
+        return new PullFilter(own, ownIsGuess, others, share, canaries);
+    }
+
+    /** For a pull that has its filter's own position, and so need not stop for other filters. */
+    PullFilter apart() {
+        return new PullFilter(own, false, List.of(), null, canaries);
+    }
+
+    boolean isCanary() {
+        return !canaries.isEmpty() && canaries.filters().contains(own.filter());
     }
 
     /** For the fetch; empty for all messages. */
@@ -48,15 +60,16 @@ record PullFilter(
         if (retries != null) {
             return retries.contains(StoredProperties.of(message)) ? Verdict.DELIVER : Verdict.STOP;
         }
-        if (others.isEmpty() && own.fitsNative()) {
+        if (others.isEmpty() && own.fitsNative() && canaries.isEmpty()) {
             return Verdict.DELIVER;
         }
         Properties properties = StoredProperties.of(message);
-        if (own.filter().matches(properties)) {
+        Filter effective = canaries.effective(own.filter());
+        if (effective.matches(properties)) {
             // A client drops the tags that it has not subscribed to.
             boolean mayBeDropped = ownIsGuess && !others.stream().allMatch(other -> other.matches(properties));
             return mayBeDropped ? Verdict.STOP : Verdict.DELIVER;
         }
-        return new Selection(own.filter(), others, List.of()).stops().matches(properties) ? Verdict.STOP : Verdict.SKIP;
+        return new Selection(effective, others, List.of()).stops().matches(properties) ? Verdict.STOP : Verdict.SKIP;
     }
 }

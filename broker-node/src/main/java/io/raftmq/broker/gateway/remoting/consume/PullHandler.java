@@ -37,6 +37,8 @@ final class PullHandler implements CommandHandler {
     private static final int DECODE_ON_LOOP_BYTES = 512 << 10;
     private static final int LOOK_FOR_TOPIC_MS = 500;
     private static final int HELD_BACK_MS = 1_000;
+    /** Short polls keep a canary's position current, and let the stable members notice when it has left. */
+    private static final int CANARY_WAIT_MS = 1_000;
 
     /** A cohort that waits for its turn repeats its fetch. */
     private static final int SHARED_RETRY_BYTES = 16 << 10;
@@ -45,6 +47,8 @@ final class PullHandler implements CommandHandler {
     private static final Duration PARKED = Duration.ofMillis(50);
 
     private final GatewayContext context;
+    private final Subscriptions subscriptions;
+    private final UnmatchedRanges unmatched = new UnmatchedRanges();
     private final ResolvedFilters filters;
     private final SubscriptionVersions versions;
     private final Cohorts cohorts;
@@ -64,6 +68,7 @@ final class PullHandler implements CommandHandler {
             UnstoredCommits unstored) {
         this.unstored = unstored;
         this.filters = new ResolvedFilters(subscriptions);
+        this.subscriptions = subscriptions;
         this.versions = versions;
         this.cohorts = cohorts;
         this.retryWaits = retryWaits;
@@ -147,11 +152,11 @@ final class PullHandler implements CommandHandler {
                 .setPartition(key.partition())
                 .setOffset(key.offset())
                 .setMaxBytes(key.filter().retries() == null ? FETCH_BYTES : SHARED_RETRY_BYTES)
-                .setMaxWaitMs(waitMs)
+                .setMaxWaitMs(key.filter().canaries().isEmpty() ? waitMs : Math.min(waitMs, CANARY_WAIT_MS))
                 .setFilter(RocketMqFilters.atLevel(
                         key.filter().nativeFilter(),
                         context.node().api().image().featureLevel()))
-                .setFence(positions.fence(pull, topic))
+                .setFence(positions.fence(pull, topic, unmatched.before(key)))
                 .build();
         if (pull.commitOffset() > 0
                 && pull.member() != null
@@ -180,14 +185,14 @@ final class PullHandler implements CommandHandler {
                     .group(pull.group())
                     .map(ConsumerGroup::sets)
                     .orElse(SubscriptionSets.NONE);
-            share = retryWaits.narrow(share, pull.group(), pull.connection().clientId(), recent);
+            share = retryWaits
+                    .narrow(share, pull.group(), pull.connection().clientId(), recent)
+                    .map(own -> own.withCanaries(topic -> subscriptions.canaries(pull.group(), topic)));
         }
         if (share.isPresent() && pull.isPush()) {
             return filter.within(share.get());
         }
-        return !filter.others().isEmpty() && positions.readsApart(pull, filter.own())
-                ? PullFilter.of(filter.own())
-                : filter;
+        return !filter.others().isEmpty() && positions.readsApart(pull, filter) ? filter.apart() : filter;
     }
 
     private CompletableFuture<Command> fetched(
@@ -262,6 +267,7 @@ final class PullHandler implements CommandHandler {
         int maxBytes = request.integer("maxMsgBytes", 0);
         int count = fetched.fitting(maxMessages, maxBytes > 0 ? maxBytes : Integer.MAX_VALUE);
         Fetched first = fetched.first(count);
+        unmatched.served(key, first);
         if (count < fetched.messages().size()) {
             readAhead.put(key.at(first.nextOffset()), fetched.after(count), fetchedNanos);
         }

@@ -17,6 +17,7 @@ import io.raftmq.meta.model.Topic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +114,8 @@ final class PullPositions {
         return last.topicUid() == topic.uid();
     }
 
-    ReadFence fence(Pull pull, Topic topic) {
+    /** @param unmatchedFrom see {@link UnmatchedRanges} */
+    ReadFence fence(Pull pull, Topic topic, OptionalLong unmatchedFrom) {
         PullOffset offset = offsetOf(pull);
         boolean given = !offset.continues() && broadcasts.wasGiven(pull, topic);
         ClassicPull.Builder classic = offset.describe(
@@ -125,6 +127,7 @@ final class PullPositions {
                 .setConnection(pull.connection().address())
                 .setClientId(reader(pull));
         filters(pull).ifPresent(classic::setFilters);
+        unmatchedFrom.ifPresent(classic::setUnmatchedFrom);
         return ReadFence.newBuilder().setGroup(pull.group()).setClassic(classic).build();
     }
 
@@ -138,15 +141,8 @@ final class PullPositions {
         return shared ? pull.connection().address() : id;
     }
 
-    /** Whether the pull has its filter's own position, so that it need not stop for other filters. */
-    boolean readsApart(Pull pull, Selector own) {
-        // Such a consumer announces all tags, and names its filter in each pull.
-        boolean anyFilter =
-                pull.member() != null && !GroupAccess.isPush(pull.member()) && Cohorts.choosesQueues(pull.member());
-        return filters(pull)
-                .filter(filters ->
-                        filters.getSplit() && (anyFilter || filters.getOwn() == FilterSplits.id(own.filter())))
-                .isPresent();
+    boolean readsApart(Pull pull, PullFilter filter) {
+        return splits.readsApart(pull.group(), pull.topic(), pull.member(), filter);
     }
 
     private Optional<ClassicFilters> filters(Pull pull) {

@@ -1,12 +1,16 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.broker.filter.Canaries;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.Properties;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A cohort's part of a retry topic that several cohorts read. A retry belongs to the first cohort that wants its original, or to
@@ -17,21 +21,33 @@ import java.util.Set;
  * @param own an index into them; -1 for a client that is not known as a member
  * @param left the filters of {@linkplain RetryWaits other members}, whose retries the client leaves alone unless it wants them too
  * @param wanted the client's own selectors, if anything is left
+ * @param canaries by native topic name, where there are any
  */
 record RetryShare(
         List<Map<String, Set<Selector>>> cohorts,
         int own,
         Map<String, List<Filter>> left,
-        Map<String, Set<Selector>> wanted) {
+        Map<String, Set<Selector>> wanted,
+        Map<String, Canaries> canaries) {
     static final RetryShare NOTHING = new RetryShare(List.of(), -1);
     static final RetryShare ALL = new RetryShare(List.of(), 0);
 
     RetryShare(List<Map<String, Set<Selector>>> cohorts, int own) {
-        this(cohorts, own, Map.of(), Map.of());
+        this(cohorts, own, Map.of(), Map.of(), Map.of());
     }
 
     RetryShare leaving(Map<String, List<Filter>> others, Map<String, Set<Selector>> ofClient) {
-        return new RetryShare(cohorts, own, others, ofClient);
+        return new RetryShare(cohorts, own, others, ofClient, canaries);
+    }
+
+    /** @param ofTopic takes a topic's name as clients know it */
+    RetryShare withCanaries(Function<String, Canaries> ofTopic) {
+        Map<String, Canaries> byTopic = new HashMap<>();
+        Stream.concat(cohorts.stream(), Stream.of(wanted))
+                .flatMap(selectors -> selectors.keySet().stream())
+                .forEach(topic -> byTopic.computeIfAbsent(topic, ofTopic.compose(TopicNames::toClient)));
+        byTopic.values().removeIf(Canaries::isEmpty);
+        return new RetryShare(cohorts, own, left, wanted, byTopic);
     }
 
     boolean contains(Properties retry) {
@@ -52,8 +68,9 @@ record RetryShare(
         return own == 0;
     }
 
-    private static boolean wants(Map<String, Set<Selector>> selectors, String topic, Properties retry) {
+    private boolean wants(Map<String, Set<Selector>> selectors, String topic, Properties retry) {
+        Canaries ofTopic = canaries.getOrDefault(topic, Canaries.NONE);
         return selectors.getOrDefault(topic, Set.of()).stream()
-                .anyMatch(selector -> selector.filter().matches(retry));
+                .anyMatch(selector -> ofTopic.effective(selector.filter()).matches(retry));
     }
 }

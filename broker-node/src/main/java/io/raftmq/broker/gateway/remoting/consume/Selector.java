@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
 import io.raftmq.broker.filter.BadFilterException;
+import io.raftmq.broker.filter.Canaries;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.FilterCache;
 import io.raftmq.broker.filter.RocketMqFilters;
@@ -81,6 +82,10 @@ final class Selector {
     /** The narrowest native filter that passes all matching messages. */
     String nativeFilter() {
         return fitsNative() ? text : FilterSyntax.ALL;
+    }
+
+    boolean isCanary(String property) {
+        return Canaries.isCanary(filter, property);
     }
 
     Filter filter() {

@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.consume;
 
 import static io.raftmq.broker.gateway.remoting.codec.RefusedException.quote;
 
+import io.raftmq.broker.filter.Canaries;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.FilterCache;
 import io.raftmq.broker.filter.SubscribedFilters;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,12 +49,16 @@ final class Subscriptions {
     private final Function<String, List<Member>> members;
     private final GatewayCounters counters;
     private final Function<String, Optional<ConsumerGroup>> registered;
+    private final UnaryOperator<String> canaryProperty;
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private final AtomicLong changes = new AtomicLong();
     /** By group, then by topic. */
     private final Map<String, SortedMap<String, Conflict>> conflicts = new HashMap<>();
 
-    /** @param holders the members of each distinct selector; one entry if members differ only in whether they have the topic */
+    /**
+     * @param holders the members of each distinct selector; one entry if members differ only in whether they have the topic
+     * @param text empty if only canaries differ, as they should
+     */
     private record Conflict(Map<Selector, List<String>> holders, boolean split, String text) {
         boolean ofFilters() {
             return holders.size() > 1;
@@ -62,7 +68,9 @@ final class Subscriptions {
     Subscriptions(
             Function<String, List<Member>> members,
             GatewayCounters counters,
-            Function<String, Optional<ConsumerGroup>> registered) {
+            Function<String, Optional<ConsumerGroup>> registered,
+            UnaryOperator<String> canaryProperty) {
+        this.canaryProperty = canaryProperty;
         this.members = members;
         this.counters = counters;
         this.registered = registered;
@@ -95,6 +103,15 @@ final class Subscriptions {
         if (puller != null && puller.consumer().getBroadcast()) {
             return PullFilter.of(own);
         }
+        Canaries canaries = canaries(group, topic);
+        if (!canaries.isEmpty()) {
+            return new PullFilter(
+                    own,
+                    sent == null && puller == null,
+                    canaries.othersThan(own.filter(), differing(group, topic)),
+                    null,
+                    canaries);
+        }
         List<Filter> others = ofDeparted(group, topic, own);
         Conflict conflict = conflictsOf(group).get(topic);
         if (conflict != null && conflict.ofFilters()) {
@@ -107,7 +124,45 @@ final class Subscriptions {
         }
         return others.isEmpty()
                 ? PullFilter.of(own)
-                : new PullFilter(own, sent == null && puller == null, others, null);
+                : new PullFilter(own, sent == null && puller == null, others, null, Canaries.NONE);
+    }
+
+    /** Empty if the group has none. */
+    String canaryProperty(String group) {
+        return canaryProperty.apply(group);
+    }
+
+    /** The canaries that are live, or have just left without unregistering. */
+    Canaries canaries(String group, String topic) {
+        String property = canaryProperty(group);
+        if (property.isEmpty()) {
+            return Canaries.NONE;
+        }
+        String name = TopicNames.toNative(topic);
+        List<Filter> declared = new ArrayList<>();
+        registered.apply(group).ifPresent(known -> declared.addAll(SubscribedFilters.awaited(known, name)));
+        Conflict conflict = conflictsOf(group).get(topic);
+        if (conflict != null) {
+            conflict.holders().keySet().forEach(selector -> declared.add(selector.filter()));
+        } else if (declared.stream().anyMatch(filter -> Canaries.isCanary(filter, property))) {
+            // Without a conflict, all members subscribe alike.
+            for (Member member : sharing(members.apply(group)).stream().limit(1).toList()) {
+                Optional<Selector> live = of(member, topic);
+                if (live.isEmpty()) {
+                    return Canaries.NONE; // a departed canary ends only while the topic has a subscriber
+                }
+                declared.add(live.get().filter());
+            }
+        }
+        return Canaries.among(declared, property);
+    }
+
+    /** The ids of the live members with this subscription. */
+    List<String> holders(String group, String topic, Selector selector) {
+        return sharing(members.apply(group)).stream()
+                .filter(member -> of(member, topic).equals(Optional.of(selector)))
+                .map(Member::id)
+                .toList();
     }
 
     /** The filters that the metadata still awaits, and that no live member has. They only end while the topic has a subscriber. */
@@ -151,9 +206,12 @@ final class Subscriptions {
                 .flatMap(Selector::ifValid);
     }
 
-    static Set<String> splitTopics(List<Member> members) {
+    static Set<String> splitTopics(List<Member> members, String canaryProperty) {
         Map<String, Map<Selector, List<String>>> byTopic = holdersByTopic(sharing(members));
-        byTopic.values().removeIf(holders -> !isSplit(holders, members));
+        byTopic.values()
+                .removeIf(holders -> !isSplit(holders, members)
+                        && !(holders.size() > 1
+                                && holders.keySet().stream().anyMatch(selector -> selector.isCanary(canaryProperty))));
         return byTopic.keySet();
     }
 
@@ -227,8 +285,9 @@ final class Subscriptions {
     /** The group's conflicts, for a person. */
     List<String> describe(String group) {
         return conflictsOf(group).values().stream()
-                .limit(MAX_REPORTED)
                 .map(Conflict::text)
+                .filter(text -> !text.isEmpty())
+                .limit(MAX_REPORTED)
                 .toList();
     }
 
@@ -250,18 +309,23 @@ final class Subscriptions {
         List<Member> sharing = sharing(members.apply(group));
         SortedMap<String, Conflict> found = new TreeMap<>();
         int logged = 0;
-        for (var entry :
-                holdersByTopic(sharing.size() > 1 ? sharing : List.of()).entrySet()) {
+        String property = canaryProperty(group);
+        for (var entry : holdersByTopic(sharing.size() > 1 || !property.isEmpty() ? sharing : List.of())
+                .entrySet()) {
             String topic = entry.getKey();
             Map<Selector, List<String>> holders = entry.getValue();
             int missing = sharing.size()
                     - holders.values().stream().mapToInt(List::size).sum();
-            if (holders.size() == 1 && missing == 0) {
+            Map<Selector, List<String>> stable = new LinkedHashMap<>(holders);
+            boolean hasCanary = stable.keySet().removeIf(selector -> selector.isCanary(property));
+            if (holders.size() == 1 && missing == 0 && !hasCanary) {
                 continue;
             }
-            Conflict conflict = new Conflict(holders, isSplit(holders, sharing), text(topic, holders, missing));
+            String text = stable.size() <= 1 && missing == 0 ? "" : text(topic, stable, missing);
+            Conflict conflict = new Conflict(holders, isSplit(holders, sharing), text);
             Conflict before = known.get(topic);
-            if (before == null || before.ofFilters() != conflict.ofFilters()) {
+            if (!text.isEmpty()
+                    && (before == null || before.text().isEmpty() || before.ofFilters() != conflict.ofFilters())) {
                 counters.subscriptionConflicts().increment();
                 if (logged++ < MAX_REPORTED) {
                     LOG.warn("group {} has conflicting subscriptions; {}", quote(group), conflict.text());
@@ -290,7 +354,7 @@ final class Subscriptions {
     }
 
     private static String text(String topic, Map<Selector, List<String>> holders, int missing) {
-        if (holders.size() == 1) {
+        if (holders.size() <= 1) {
             return "topic " + quote(topic) + ": " + missing
                     + " of the members do not subscribe to it; retries can be delayed, and go to those members if it stays without a subscriber;"
                     + " subscribe all members to the same topics, or use a group for each";

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A classic group of three consumers on one queue, the events that happen to it, and what must hold.
  *
- * <p>Not modelled: seeks, retries, cohorts that stand by, {@link ReadAhead}, and nodes that disagree about the members.
+ * <p>Not modelled: seeks, retries, cohorts that stand by, {@link ReadAhead}, and, without canaries, nodes that disagree about the members.
  */
 final class ClassicModel {
     enum Action {
@@ -49,7 +50,14 @@ final class ClassicModel {
         RESET(3),
         RECREATE(2),
         CHANGE_FILTER(3),
-        RECOVER(2);
+        RECOVER(2),
+        // Only in a group with a canary property.
+        /** A consumer crashes, shuts down or keeps running, and then is stable or one of two canaries. */
+        DEPLOY(8),
+        FORGET_DEPARTED(3),
+        TOGGLE_PROPERTY(2),
+        /** A pull or commit through a gateway that has missed the last of these changes. */
+        USE_LAGGING_GATEWAY(5);
 
         private final int weight;
 
@@ -72,7 +80,7 @@ final class ClassicModel {
     private static final int MAX_MOVES = 4;
     private static final int ALL = 1_000;
 
-    private static final Set<Action> CAUSES_OF_MOVES = EnumSet.range(Action.TRIM, Action.RECOVER);
+    private static final Set<Action> CAUSES_OF_MOVES = EnumSet.range(Action.TRIM, Action.DEPLOY);
 
     private final Kind kind;
     private final ModelQueue queue = new ModelQueue();
@@ -85,6 +93,7 @@ final class ClassicModel {
 
     private final Set<Action> happened = EnumSet.noneOf(Action.class);
     private final Set<Message> passedOverAtRecovery = new LinkedHashSet<>();
+    private ModelCanaries lagging = new ModelCanaries();
     private int firstInLine;
     private long recoveredIndex;
 
@@ -103,10 +112,18 @@ final class ClassicModel {
     }
 
     static List<Event> history(long seed) {
+        return history(seed, EnumSet.range(Action.PRODUCE, Action.RECOVER));
+    }
+
+    static List<Event> historyWithCanaries(long seed) {
+        return history(seed, EnumSet.complementOf(EnumSet.of(Action.CHANGE_FILTER)));
+    }
+
+    private static List<Event> history(long seed, Set<Action> possible) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Action> actions = new ArrayList<>();
-        for (Action action : Action.values()) {
-            if (action.compareTo(Action.WORK) <= 0 || random.nextBoolean()) {
+        for (Action action : possible) {
+            if (action.compareTo(Action.WORK) <= 0 || action == Action.DEPLOY || random.nextBoolean()) {
                 actions.addAll(Collections.nCopies(action.weight, action));
             }
         }
@@ -120,6 +137,11 @@ final class ClassicModel {
 
     /** @throws AssertionError if an invariant is violated */
     void run(List<Event> history) {
+        if (history.stream().anyMatch(event -> event.action().compareTo(Action.DEPLOY) >= 0)) {
+            consumers.forEach(consumer -> consumer.filter = ModelCanaries.STABLE);
+            consumers.forEach(lagging::subscribe);
+            gateway.canaries = lagging.copy();
+        }
         for (Event event : history) {
             happened.add(event.action());
             apply(event.action(), consumers.get(event.consumer()), event.choice());
@@ -136,7 +158,7 @@ final class ClassicModel {
     private void waiveForgottenSplit() {
         if (kind != Kind.BROADCAST
                 && (kind == Kind.LITE_PULL || queue.start() > 0)
-                && happened.contains(Action.CHANGE_FILTER)
+                && (happened.contains(Action.CHANGE_FILTER) || happened.contains(Action.DEPLOY))
                 && gateway.filters.size() == 1
                 && queue.committed() < 0) {
             waive(passedOverAtRecovery::contains);
@@ -147,7 +169,7 @@ final class ClassicModel {
         switch (action) {
             case PRODUCE ->
                 produce(IntStream.rangeClosed(0, choice % 3)
-                        .map(i -> (choice >> (2 * i)) % 4 == 3 ? 2 : 1)
+                        .map(i -> tag((choice >> (2 * i)) % 4))
                         .toArray());
             case PULL -> IntStream.rangeClosed(0, choice / 64).forEach(i -> consumer.pull(1 + choice % 4));
             case CONSUME -> consumer.consume(choice);
@@ -179,7 +201,64 @@ final class ClassicModel {
             case RECREATE -> recreate();
             case CHANGE_FILTER -> changeFilter(consumer);
             case RECOVER -> recover(Math.max(recoveredIndex, queue.lastIndex() - choice % 12));
+            case DEPLOY -> deploy(consumer, choice % 4 % 3, choice / 4 % 3);
+            case FORGET_DEPARTED -> changeCanaries().forgetDeparted();
+            case TOGGLE_PROPERTY -> changeCanaries().toggleProperty();
+            case USE_LAGGING_GATEWAY -> useLaggingGateway(consumer, choice);
         }
+    }
+
+    private int tag(int choice) {
+        if (gateway.canaries != null) {
+            return choice % 3;
+        }
+        return choice == 3 ? 2 : 1;
+    }
+
+    private ModelCanaries changeCanaries() {
+        ModelCanaries canaries = Objects.requireNonNull(gateway.canaries);
+        lagging = canaries.copy();
+        return canaries;
+    }
+
+    /** @param exit 0 for a clean one, 1 for a crash, 2 for none */
+    private void deploy(ModelConsumer consumer, int filter, int exit) {
+        if (exit == 0) {
+            consumer.rebalance(false, false);
+        }
+        consumer.deliverCommits();
+        if (exit < 2) {
+            consumer.crash();
+        }
+        int former = consumer.filter;
+        consumer.filter = filter;
+        gateway.heartbeat(consumer);
+        ModelCanaries canaries = changeCanaries();
+        canaries.subscribe(consumer);
+        if (exit == 0) {
+            canaries.unregistered(former);
+        }
+    }
+
+    private void useLaggingGateway(ModelConsumer consumer, int choice) {
+        ModelCanaries current = gateway.canaries;
+        if (lagging.knows(consumer)) {
+            gateway.canaries = lagging;
+            apply(choice % 2 == 0 ? Action.PULL : Action.COMMIT, consumer, choice);
+            gateway.canaries = current;
+        }
+    }
+
+    /** A stable member runs in the end. Without the property, cohorts would have the others stand by. */
+    private void settleCanaries(ModelCanaries canaries) {
+        for (ModelConsumer consumer : consumers) {
+            if (consumer.filter != ModelCanaries.STABLE
+                    && (!canaries.isOn()
+                            || consumers.stream().noneMatch(other -> other.filter == ModelCanaries.STABLE))) {
+                deploy(consumer, ModelCanaries.STABLE, 1);
+            }
+        }
+        canaries.forgetDeparted();
     }
 
     /** No commit passes a wanted message that no listener has seen. No consumer is moved needlessly, which would repeat messages. */
@@ -200,14 +279,23 @@ final class ClassicModel {
 
     /** Without further faults every consumer gets what it is owed after a few moves, and the committed offset follows. */
     private void settle() {
+        if (gateway.canaries != null) {
+            settleCanaries(gateway.canaries);
+        }
         consumers.forEach(gateway::heartbeat);
         consumers.forEach(consumer -> consumer.moves = 0);
         long end = queue.end();
         for (int round = 0; round < SETTLING_ROUNDS; round++) {
             int movesBefore = moves();
-            produce(1, 2);
+            // Only a canary that does not report its cache needs further messages for the offset to follow.
+            produce(
+                    gateway.canaries == null
+                            ? new int[] {1, 2}
+                            : new int[] {consumers.get(CONSUMERS - 1).filter, ModelCanaries.STABLE});
             pass(ClassicDecider.LOCK_MS / 3);
-            gateway.splitLingers &= round < 2;
+            if (round >= 2) {
+                gateway.forgetSplit();
+            }
             for (ModelConsumer consumer : consumers) {
                 if (consumer.hasQueue() || isAssigned(consumer)) {
                     consumer.pull(ALL);
@@ -270,7 +358,9 @@ final class ClassicModel {
 
     private void pass(long ms) {
         queue.pass(ms);
-        gateway.splitLingers &= ms < ClassicDecider.LOCK_MS;
+        if (ms >= ClassicDecider.LOCK_MS) {
+            gateway.forgetSplit();
+        }
     }
 
     private void produce(int... tags) {
@@ -279,7 +369,7 @@ final class ClassicModel {
 
     private void owe(Message message) {
         consumers.stream()
-                .filter(consumer -> consumer.filter == message.tag)
+                .filter(consumer -> consumer.filter == message.tag || gateway.canaries != null)
                 .forEach(consumer -> consumer.owed.add(message));
     }
 

@@ -28,12 +28,24 @@ class ClassicModelTest {
      */
     private static final int KNOWN_HISTORIES = 10_000;
 
+    private static final int KNOWN_CANARY_HISTORIES = 2_000;
+
     @ParameterizedTest
     @EnumSource(Kind.class)
     void noWantedMessageIsSkippedAndEveryConsumerSettles(Kind kind) {
         long first = new SplittableRandom(SEED).nextInt(KNOWN_HISTORIES);
         for (int i = 0; i < HISTORIES; i++) {
             assertHolds(kind, ClassicModel.history((first + i) % Math.max(KNOWN_HISTORIES, HISTORIES)));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PUSH", "ORDERLY", "LITE_PULL"})
+    void canariesComeAndGoWithoutLoss(Kind kind) {
+        long first = new SplittableRandom(SEED).nextInt(KNOWN_CANARY_HISTORIES);
+        int count = HISTORIES / 5;
+        for (int i = 0; i < count; i++) {
+            assertHolds(kind, ClassicModel.historyWithCanaries((first + i) % Math.max(KNOWN_CANARY_HISTORIES, count)));
         }
     }
 
@@ -52,6 +64,8 @@ class ClassicModelTest {
         "LITE_PULL, PRODUCE 0 222; REASSIGN 1 122; WORK 1 92; REASSIGN 0 69; REBALANCE 0 245; RECREATE 0 210; PULL 1 165",
         "PUSH, PRODUCE 1 145; CHANGE_FILTER 1 202; WORK 1 30; CHANGE_FILTER 1 197; RECOVER 2 241; COMMIT 1 178",
         "ORDERLY, PRODUCE 1 69; CHANGE_FILTER 0 11; WORK 0 11; RECOVER 2 2; CHANGE_FILTER 0 11; COMMIT 0 0",
+        "PUSH, WORK 0 0; DEPLOY 1 1; PULL 0 0; DEPLOY 1 0; FORGET_DEPARTED 0 0; WORK 0 0; DEPLOY 1 1; PRODUCE 0 9; PULL 0 0;"
+                + " DEPLOY 1 0; FORGET_DEPARTED 0 0; WAIT 0 3; COMMIT 0 0",
         "BROADCAST, PRODUCE 1 230; WORK 1 228; RECOVER 1 143; PRODUCE 1 145; RECOVER 1 120",
         "BROADCAST, WORK 0 226; PRODUCE 2 80; PRODUCE 2 14; PULL 0 3; RECOVER 0 61"
     })
@@ -78,12 +92,13 @@ class ClassicModelTest {
         "BROADCASTERS_NOT_RECORDED, BROADCAST, never gets",
         "OTHER_FILTERS_NOT_REPORTED, PUSH, has passed",
         "OWN_OFFSETS_NOT_REPORTED, BROADCAST, never gets",
+        "CANARIES_NOT_IN_ID, PUSH, has passed",
         "MOVES_FOREVER, LITE_PULL, does not settle",
         "ALWAYS_SPLIT, PUSH, without a cause"
     })
     void aPlantedFaultIsFound(Fault fault, Kind kind, String symptom) {
         Optional<List<Event>> found = LongStream.range(0, 500)
-                .mapToObj(ClassicModel::history)
+                .mapToObj(fault == Fault.CANARIES_NOT_IN_ID ? ClassicModel::historyWithCanaries : ClassicModel::history)
                 .filter(history -> violation(kind, fault, history, null).contains(symptom))
                 .findFirst();
 

@@ -32,6 +32,8 @@ final class ModelGateway {
         OTHER_FILTERS_NOT_REPORTED,
         OWN_OFFSETS_NOT_REPORTED,
         MOVES_FOREVER,
+        /** The stable members keep their position when a canary comes or goes. */
+        CANARIES_NOT_IN_ID,
         /** A whole queue is treated as a split with one filter. A new leader then moves every consumer that is ahead of its commit. */
         ALWAYS_SPLIT
     }
@@ -53,13 +55,22 @@ final class ModelGateway {
         long recordedUid;
         long givenUid;
         long given;
+
+        /** As in {@link UnmatchedRanges}. */
+        long unmatchedFrom;
+
+        List<?> unmatchedKey = List.of();
     }
 
     /** The tags that members subscribe to; each is a filter. */
     final Set<Integer> filters = new TreeSet<>();
 
     /** The node remembers a split for a minute. */
-    boolean splitLingers;
+    private boolean splitLingers;
+
+    /** If it is set, it replaces the two fields above. */
+    @Nullable
+    ModelCanaries canaries;
 
     private final ModelQueue queue;
     private final Fault fault;
@@ -86,7 +97,14 @@ final class ModelGateway {
     void restart() {
         connections.clear();
         closed = new ClosedPositions<>();
+        forgetSplit();
+    }
+
+    void forgetSplit() {
         splitLingers = false;
+        if (canaries != null) {
+            canaries.forgetSplit();
+        }
     }
 
     /** The committed offset, or the start of the queue. */
@@ -173,9 +191,12 @@ final class ModelGateway {
                 .setConnection(connection.address)
                 .setClientId(connection.client);
         filters(client).ifPresent(fence::setFilters);
+        if (fence.getFilters().getCanary() && connection.unmatchedKey.equals(unmatchedKey(client, offset))) {
+            fence.setUnmatchedFrom(connection.unmatchedFrom);
+        }
         ErrorCode refusal = queue.fetch(fence.build(), offset);
         if (refusal == null) {
-            return read(client, offset, most);
+            return canaries == null ? read(client, offset, most) : read(canaries, client, offset, most);
         }
         return refusal == ErrorCode.POSITION_RESET || refusal == ErrorCode.OFFSET_OUT_OF_RANGE
                 ? move(client, pull, false)
@@ -195,6 +216,34 @@ final class ModelGateway {
         List<Message> matching =
                 passed.stream().filter(message -> message.tag == client.filter).toList();
         return respond(client, new Pulled(matching, offset + passed.size(), false));
+    }
+
+    private @Nullable Pulled read(ModelCanaries known, ModelConsumer client, long offset, int most) {
+        Connection connection = connection(client);
+        PullFilter filter = known.filter(client, connection.client);
+        List<Message> passed = queue.messages.subList((int) offset, (int) Math.min(queue.end(), offset + most)).stream()
+                .takeWhile(message -> ModelCanaries.verdict(filter, message) != PullFilter.Verdict.STOP)
+                .toList();
+        if (passed.isEmpty() && offset < queue.end()) {
+            return null;
+        }
+        List<Message> matching = passed.stream()
+                .filter(message -> ModelCanaries.verdict(filter, message) == PullFilter.Verdict.DELIVER)
+                .toList();
+        if (client.filter == ModelCanaries.STABLE && matching.stream().anyMatch(known::isReserved)) {
+            throw new AssertionError(client.id + " is handed a canary's message in " + matching);
+        }
+        if (!matching.isEmpty()) {
+            connection.unmatchedFrom = matching.get(matching.size() - 1).offset + 1;
+        } else if (!connection.unmatchedKey.equals(unmatchedKey(client, offset))) {
+            connection.unmatchedFrom = offset;
+        }
+        connection.unmatchedKey = unmatchedKey(client, offset + passed.size());
+        return respond(client, new Pulled(matching, offset + passed.size(), false));
+    }
+
+    private List<?> unmatchedKey(ModelConsumer client, long offset) {
+        return List.of(queue.topicUid, client.filter, offset);
     }
 
     private @Nullable Pulled move(ModelConsumer client, PullOffset pull, boolean ofDeletedTopic) {
@@ -233,6 +282,12 @@ final class ModelGateway {
     }
 
     private Optional<ClassicFilters> filters(ModelConsumer client) {
+        if (canaries != null) {
+            return canaries.filters(connection(client).client)
+                    .map(all -> fault == Fault.CANARIES_NOT_IN_ID && all.getDeclared() != 0
+                            ? all.toBuilder().setOwn(all.getDeclared()).build()
+                            : all);
+        }
         splitLingers |= isSplit(client);
         if (!splitLingers) {
             return Optional.empty();

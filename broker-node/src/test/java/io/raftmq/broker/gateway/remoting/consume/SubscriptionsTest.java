@@ -27,9 +27,15 @@ class SubscriptionsTest {
     private final List<Member> members = new ArrayList<>();
     private final GatewayCounters counters = new GatewayCounters();
     private Optional<ConsumerGroup> registered = Optional.empty();
-    private final Subscriptions subscriptions = new Subscriptions(group -> members, counters, group -> registered);
+    private String canaryProperty = "";
+    private final Subscriptions subscriptions =
+            new Subscriptions(group -> members, counters, group -> registered, group -> canaryProperty);
 
     private Member join(String id, String topic, String tags) {
+        return join(id, topic, "TAG", tags);
+    }
+
+    private Member join(String id, String topic, String type, String expression) {
         Member member = new Member(
                 GatewayClient.newBuilder()
                         .setId(id)
@@ -40,8 +46,8 @@ class SubscriptionsTest {
                         .addSubscriptions(GatewaySubscription.newBuilder().setTopic("%RETRY%g"))
                         .addSubscriptions(GatewaySubscription.newBuilder()
                                 .setTopic(topic)
-                                .setType("TAG")
-                                .setExpression(tags))
+                                .setType(type)
+                                .setExpression(expression))
                         .build());
         members.add(member);
         subscriptions.changed("g");
@@ -52,7 +58,7 @@ class SubscriptionsTest {
         return subscriptions.filter("g", "t", puller, null).verdict(message(tag, Map.of()));
     }
 
-    private static MessageRecord message(String tag, Map<String, String> properties) {
+    static MessageRecord message(String tag, Map<String, String> properties) {
         return new MessageRecord(
                 0,
                 0,
@@ -117,7 +123,7 @@ class SubscriptionsTest {
     @Test
     void theWidestFilterTakesOverWhenADifferenceLasts() {
         AtomicLong nanos = new AtomicLong();
-        Cohorts cohorts = new Cohorts(nanos::get, () -> true);
+        Cohorts cohorts = new Cohorts(nanos::get, () -> true, group -> canaryProperty);
         join("old-1", "t", "a");
         join("old-2", "t", "a");
         join("canary", "t", "a || b");
@@ -153,7 +159,7 @@ class SubscriptionsTest {
 
     @Test
     void eachRetryBelongsToOneCohort() {
-        Cohorts cohorts = new Cohorts(() -> 0, () -> true);
+        Cohorts cohorts = new Cohorts(() -> 0, () -> true, group -> canaryProperty);
         join("one", "t", "a || both");
         cohorts.changed("g", members);
         assertThat(cohorts.retryShare("g", "one", "%RETRY%g")).isEmpty();
@@ -222,5 +228,40 @@ class SubscriptionsTest {
         assertThat(AssignmentHandlers.share("AVG", 2, 2, 3)).isEmpty();
         assertThat(AssignmentHandlers.share("AVG", 2, -1, 3)).isEmpty();
         assertThat(AssignmentHandlers.share("AVG_BY_CIRCLE", 8, 1, 3)).containsExactly(1, 4, 7);
+    }
+
+    @Test
+    void aCanaryIsNoConflictAndKeepsItsQueuesAndRetries() {
+        canaryProperty = "env";
+        join("a", "t", "SQL92", "env = 'gray'");
+        Member stable = join("b", "t", "*");
+        AtomicLong nanos = new AtomicLong();
+        Cohorts cohorts = new Cohorts(nanos::get, () -> true, group -> canaryProperty);
+        cohorts.changed("g", members);
+        nanos.set(Cohorts.WIDEST_AFTER.toNanos());
+
+        assertThat(subscriptions.describe("g")).isEmpty();
+        assertThat(counters.subscriptionConflicts().sum()).isZero();
+        assertThat(cohorts.peers("g", "a")).contains(List.of("a"));
+        assertThat(cohorts.standsBy("g", "a", "t")).isFalse();
+        Map.of(
+                        Map.of("RETRY_TOPIC", "t", "env", "gray"),
+                        "a",
+                        Map.of("RETRY_TOPIC", "t"),
+                        "b",
+                        Map.of("RETRY_TOPIC", "former"),
+                        "b")
+                .forEach((retry, receiver) -> assertThat(List.of("a", "b"))
+                        .filteredOn(id -> cohorts.retryShare("g", id, "%RETRY%g")
+                                .orElseThrow()
+                                .withCanaries(topic -> subscriptions.canaries("g", topic))
+                                .contains(StoredProperties.of(message("x", retry))))
+                        .containsExactly(receiver));
+        assertThat(new FilterSplits(subscriptions, () -> true, nanos::get)
+                        .of("g", "t", stable)
+                        .orElseThrow()
+                        .getDeclared())
+                .as("its lock")
+                .isEqualTo(FilterSplits.id(Selector.of("TAG", "*").filter()));
     }
 }

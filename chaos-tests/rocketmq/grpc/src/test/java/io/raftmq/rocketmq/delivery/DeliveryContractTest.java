@@ -8,6 +8,7 @@ import io.raftmq.simulation.Simulation;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,6 +44,15 @@ class DeliveryContractTest extends DeliveryContract {
         assumeTrue(site.isRaftMq(), "it needs the native client");
         assumeTrue(Simulation.isActive() || event != OrderRule.Event.EXPIRED_LEASE, "it freezes the consumers");
         try (OrderRule rule = new OrderRule(raftMq, event)) {
+            rule.check();
+        }
+    }
+
+    /** All libraries at once, so that the test waits only once for the departed canaries. */
+    @Test
+    void aCanaryGetsItsMessagesAndRetriesUntilItHasLeft() throws Exception {
+        assumeTrue(site.isRaftMq(), "RocketMQ has no canaries");
+        try (CanaryRule rule = new CanaryRule(site, CLOSING)) {
             rule.check();
         }
     }
