@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.tool.dump.DumpCommand;
 import io.raftmq.client.Admin;
 import io.raftmq.client.GroupLedger;
@@ -78,6 +79,11 @@ class LiteToolsTest {
                         .counts()
                         .of(GroupLedger.Part.WAITING))
                 .isEqualTo(3);
+
+        resetWithoutForce(1); // would skip the abandoned message
+        awaitLag(GROUP, 2);
+        resetWithoutForce(0);
+        awaitLag(GROUP, 3);
 
         tool.run(0, "group reset-lite web chat-17 --to 3");
         assertThat(consume()).isEqualTo(3);
@@ -164,8 +170,17 @@ class LiteToolsTest {
     }
 
     private void start(String name) throws Exception {
-        single = SingleNode.start(Nodes.config(1, dir.resolve(name), Map.of()));
+        single = SingleNode.start(
+                Nodes.config(1, dir.resolve(name), Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0")));
         tool = new BackupTool(single.node, dir.resolve("backups"));
+    }
+
+    private void resetWithoutForce(long offset) throws IOException {
+        Map<String, String> fields =
+                Map.of("topic", "chat", "group", GROUP, "timestamp", "0", "offset", "" + offset, "isForce", "false");
+        try (RemotingProbe mqadmin = new RemotingProbe(single.node.rocketMq().brokerAddress(), null)) {
+            assertThat(mqadmin.ask(Command.request(222, fields)).code()).isZero();
+        }
     }
 
     private Admin admin() {
