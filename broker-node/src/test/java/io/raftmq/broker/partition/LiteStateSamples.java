@@ -17,7 +17,7 @@ public final class LiteStateSamples {
     public static Map<String, byte[]> write() {
         TestPartition p = new TestPartition();
         p.leader.lite().index(p.now);
-        p.committed(p.leader.decideProduce(LiteRequests.batch("a", "b", "a", "a"), p.now));
+        p.committed(p.leader.decideProduce(LiteRequests.batch(("abaa" + "bc".repeat(8)).split("")), p.now));
         for (String member : List.of("evicted", "owner")) {
             p.committed(p.leader
                     .lite()
@@ -48,6 +48,6 @@ public final class LiteStateSamples {
         PartitionMachine machine = new PartitionMachine(PartitionLimits.DEFAULT);
         machine.load(PartitionStateSamples.replayed(stored, KINDS));
         assertThat(LedgerChecks.parts(machine, TestPartition.GROUP, 0))
-                .isEqualTo(Map.of("SKIPPED", 1L, "DEAD_LETTERED", 1L, "WAITING", 2L));
+                .isEqualTo(Map.of("SKIPPED", 1L, "DEAD_LETTERED", 1L, "WAITING", 18L));
     }
 }

@@ -175,6 +175,23 @@ class LiteSubscriptionsTest {
     }
 
     @Test
+    void aSubscriptionOutlastsManyThatCameAndWent() {
+        apply(sync("one", ADD, "a"));
+        receive("one");
+        for (int first = 0; first < 10_000; first += 2_000) {
+            apply(sync(
+                    "two",
+                    ADD,
+                    IntStream.range(first, first + 2_000).mapToObj(i -> "s" + i).toArray(String[]::new)));
+            apply(sync("two", REMOVE_ALL));
+        }
+        send("a");
+        assertThat(drain("one")).containsExactly(0L);
+        send("a");
+        assertThat(drain("one")).containsExactly(1L);
+    }
+
+    @Test
     void aRefusedRequestChangesNothing() {
         binding = new LiteBinding("chat", false, false, false, false, 2);
         send("a", "b", "c");
@@ -274,13 +291,13 @@ class LiteSubscriptionsTest {
 
     @Test
     void retentionLeavesNoRowOfALiteTopicAndDeletionNoneOfAGroup() {
-        send("a", "b", "a");
+        send("ab".repeat(20).split(""));
         apply(sync("one", ADD, "a", "never-used").setEarliest(true));
         drain("one");
         apply(sync("one", REMOVE_ALL));
         trimAll();
         assertThat(liteTables()).as("the group's totals").containsExactly("77", "7b");
-        assertThat(ledger()).isEqualTo(Map.of("ACKNOWLEDGED", 2L, "DELETED_BY_RETENTION", 1L));
+        assertThat(ledger()).isEqualTo(Map.of("ACKNOWLEDGED", 20L, "DELETED_BY_RETENTION", 20L));
         apply(sync("one", ADD, "a"));
         p.committed(p.leader.decideDeleteGroup(GROUP, p.now));
         assertThat(liteTables()).isEmpty();

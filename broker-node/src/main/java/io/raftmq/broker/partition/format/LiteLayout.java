@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.format;
 
+import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.lite.LaneRun;
 import io.raftmq.broker.partition.model.lite.LiteSubscribers;
 import io.raftmq.broker.partition.model.lite.LiteSubscription;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The rows of lite topics. None of them is loaded with the state.
  *
  * <pre>
- * 73 lane(8)                                a lane's last run ({@link IndexedRun})
- * 74 lane(8) endOffset(8)                   one of its earlier runs
+ * 73 lane(8)                                a lane's last page ({@link Page})
+ * 74 lane(8) endOffset(8)                   one of its earlier pages
  * 75 endOffset(8)                           the runs of a batch
  * 76 group(4) generation(4) lane(8)         a cursor
  * 77 group(4) generation(4)                 {@link CursorTotals}
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class LiteLayout {
-    private static final byte LAST_RUN = 0x73;
-    private static final byte EARLIER_RUN = 0x74;
+    private static final byte LAST_PAGE = 0x73;
+    private static final byte EARLIER_PAGE = 0x74;
     private static final byte BATCH = 0x75;
     private static final byte CURSOR = 0x76;
     private static final byte CURSOR_TOTALS = 0x77;
@@ -43,26 +44,34 @@ public final class LiteLayout {
     private LiteLayout() {}
 
     /**
+     * Consecutive runs of one lane.
+     *
      * @param rank numbers the lane's messages consecutively, from any origin; this is the first one's
-     * @param previousEnd in a lane's last run: where the one before it ends, or 0
+     * @param previousEnd in a lane's last page: where the one before it ends, or 0
      */
-    public record IndexedRun(long first, int count, long rank, long previousEnd) {
+    public record Page(long rank, long previousEnd, List<OffsetRange> runs) {
         public long end() {
-            return first + count;
+            return runs.get(runs.size() - 1).end();
+        }
+
+        /** The rank of its first message at or above the offset, or of the one after the page. */
+        public long rankAt(long offset) {
+            long result = rank;
+            for (OffsetRange run : runs) {
+                result += Math.max(0, Math.min(offset, run.end()) - run.first());
+            }
+            return result;
         }
 
         public byte[] encode() {
-            return new ByteSink(48)
-                    .varint(first)
-                    .varint(count)
-                    .zigzag(rank)
-                    .varint(previousEnd)
-                    .toArray();
+            ByteSink to = new ByteSink(64).zigzag(rank).varint(previousEnd);
+            RecordCodec.ranges(runs, to);
+            return to.toArray();
         }
 
-        public static IndexedRun decode(byte[] value) {
+        public static Page decode(byte[] value) {
             ByteSource from = new ByteSource(value);
-            return new IndexedRun(from.varint(), from.varint(1, Integer.MAX_VALUE), from.zigzag(), from.varint());
+            return new Page(from.zigzag(), from.varint(), RecordCodec.ranges(from));
         }
     }
 
@@ -96,13 +105,13 @@ public final class LiteLayout {
         }
     }
 
-    public static byte[] lastRunKey(long lane) {
-        return ByteBuffer.allocate(9).put(LAST_RUN).putLong(lane).array();
+    public static byte[] lastPageKey(long lane) {
+        return ByteBuffer.allocate(9).put(LAST_PAGE).putLong(lane).array();
     }
 
-    public static byte[] earlierRunKey(long lane, long end) {
+    public static byte[] earlierPageKey(long lane, long end) {
         return ByteBuffer.allocate(17)
-                .put(EARLIER_RUN)
+                .put(EARLIER_PAGE)
                 .putLong(lane)
                 .putLong(end)
                 .array();

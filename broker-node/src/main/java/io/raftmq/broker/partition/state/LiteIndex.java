@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.format.LiteLayout;
-import io.raftmq.broker.partition.format.LiteLayout.IndexedRun;
+import io.raftmq.broker.partition.format.LiteLayout.Page;
 import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.lite.LaneRun;
@@ -10,15 +10,20 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and counts the retained messages of a lane. A lane's last run is found by a point read, so neither a send nor a consumer
+ * Finds and counts the retained messages of a lane. A lane's last page is found by a point read, so neither a send nor a consumer
  * that keeps up needs a seek. A leader's view shows only applied messages.
  */
 public final class LiteIndex {
+    /** Part of the stored format. */
+    private static final int RUNS_PER_PAGE = 8;
+
     private final StateOverlay rows;
     private final PartitionHead head;
 
@@ -34,14 +39,14 @@ public final class LiteIndex {
 
     /** The offset after the lane's last message; 0 if it has none. */
     public long end(long lane) {
-        IndexedRun last = last(lane);
+        Page last = last(lane);
         return last == null ? 0 : last.end();
     }
 
     /** The number of the lane's messages in [from, to). */
     public long count(long lane, long from, long to) {
         long start = Math.max(from, head.logStart());
-        IndexedRun last = start < to ? last(lane) : null;
+        Page last = start < to ? last(lane) : null;
         return last == null ? 0 : rank(lane, last, to) - rank(lane, last, start);
     }
 
@@ -49,14 +54,18 @@ public final class LiteIndex {
     public List<OffsetRange> next(long lane, long from, int maxMessages) {
         long start = Math.max(from, head.logStart());
         List<OffsetRange> found = new ArrayList<>();
-        IndexedRun last = maxMessages > 0 ? last(lane) : null;
+        Page last = maxMessages > 0 ? last(lane) : null;
         if (last != null) {
             int[] left = {maxMessages};
-            scan(lane, last, start, run -> {
-                long first = Math.max(start, run.first());
-                int count = (int) Math.min(left[0], run.end() - first);
-                found.add(new OffsetRange(first, count));
-                left[0] -= count;
+            scan(lane, last, start, page -> {
+                for (OffsetRange run : page.runs()) {
+                    long first = Math.max(start, run.first());
+                    long count = Math.min(left[0], run.end() - first);
+                    if (count > 0) {
+                        found.add(new OffsetRange(first, (int) count));
+                        left[0] -= (int) count;
+                    }
+                }
                 return left[0] > 0;
             });
         }
@@ -101,21 +110,27 @@ public final class LiteIndex {
 
     void append(List<LaneRun> batch) {
         putBatch(batch);
-        for (LaneRun run : batch) {
-            if (run.lane() != 0) {
-                append(run);
-            }
-        }
+        // In key order, which RocksDB reads and writes faster.
+        Map<Long, List<OffsetRange>> byLane = new TreeMap<>(Long::compareUnsigned);
+        batch.forEach(run ->
+                byLane.computeIfAbsent(run.lane(), lane -> new ArrayList<>(1)).add(run.range()));
+        byLane.remove(0L);
+        byLane.forEach(this::append);
     }
 
-    private void append(LaneRun run) {
-        IndexedRun last = last(run.lane());
-        if (last == null) {
-            putLast(run.lane(), new IndexedRun(run.first(), run.count(), 0, 0));
-        } else {
-            rows.put(LiteLayout.earlierRunKey(run.lane(), last.end()), last.encode());
-            putLast(run.lane(), new IndexedRun(run.first(), run.count(), last.rank() + last.count(), last.end()));
+    private void append(long lane, List<OffsetRange> runs) {
+        Page last = last(lane);
+        Page page = last == null
+                ? new Page(0, 0, new ArrayList<>())
+                : new Page(last.rank(), last.previousEnd(), new ArrayList<>(last.runs()));
+        for (OffsetRange run : runs) {
+            if (page.runs().size() == RUNS_PER_PAGE) {
+                rows.put(LiteLayout.earlierPageKey(lane, page.end()), page.encode());
+                page = new Page(page.rankAt(page.end()), page.end(), new ArrayList<>());
+            }
+            page.runs().add(run);
         }
+        putLast(lane, page);
     }
 
     /** Adds retained runs that precede all indexed ones. */
@@ -130,18 +145,16 @@ public final class LiteIndex {
     }
 
     private void prepend(LaneRun run, Map<Long, Long> firstRanks) {
-        IndexedRun last = last(run.lane());
+        Page last = last(run.lane());
         if (last == null) {
-            append(run);
+            append(run.lane(), List.of(run.range()));
             return;
         }
         long rank = firstRanks.computeIfAbsent(run.lane(), lane -> rank(lane, last, run.end())) - run.count();
         firstRanks.put(run.lane(), rank);
-        rows.put(
-                LiteLayout.earlierRunKey(run.lane(), run.end()),
-                new IndexedRun(run.first(), run.count(), rank, 0).encode());
+        rows.put(LiteLayout.earlierPageKey(run.lane(), run.end()), new Page(rank, 0, List.of(run.range())).encode());
         if (last.previousEnd() == 0) {
-            putLast(run.lane(), new IndexedRun(last.first(), last.count(), last.rank(), run.end()));
+            putLast(run.lane(), new Page(last.rank(), run.end(), last.runs()));
         }
     }
 
@@ -151,41 +164,47 @@ public final class LiteIndex {
      * @return the lanes that lose messages, and whether they lose all
      */
     Map<Long, Boolean> trim(long logStart) {
-        Map<Long, Long> ends = new HashMap<>();
         Map<Long, Boolean> lanes = new LinkedHashMap<>();
-        forEachRun(head.logStart(), logStart, run -> {
-            long end = ends.computeIfAbsent(run.lane(), this::end);
-            lanes.put(run.lane(), end <= logStart);
-            if (run.end() <= logStart) {
-                rows.delete(
-                        run.end() == end
-                                ? LiteLayout.lastRunKey(run.lane())
-                                : LiteLayout.earlierRunKey(run.lane(), run.end()));
-            }
-        });
+        forEachRun(head.logStart(), logStart, run -> lanes.computeIfAbsent(run.lane(), lane -> trim(lane, logStart)));
+
         rows.abandon(LiteLayout.batchKey(head.logStart()), LiteLayout.batchKey(logStart + 1));
         return lanes;
     }
 
+    /** Deletes the pages that end at or below the offset, and returns whether the last one did. */
+    private boolean trim(long lane, long logStart) {
+        Page last = Objects.requireNonNull(last(lane));
+        scan(lane, last, head.logStart(), page -> {
+            if (page.end() <= logStart) {
+                rows.delete(
+                        page.end() == last.end()
+                                ? LiteLayout.lastPageKey(lane)
+                                : LiteLayout.earlierPageKey(lane, page.end()));
+            }
+            return page.end() < logStart;
+        });
+        return last.end() <= logStart;
+    }
+
     /** The rank of the lane's first message at or above the offset. */
-    private long rank(long lane, IndexedRun last, long offset) {
-        long[] rank = {last.rank() + last.count()};
-        scan(lane, last, offset, run -> {
-            rank[0] = run.rank() + Math.max(0, offset - run.first());
+    private long rank(long lane, Page last, long offset) {
+        long[] rank = {last.rankAt(last.end())};
+        scan(lane, last, offset, page -> {
+            rank[0] = page.rankAt(offset);
             return false;
         });
         return rank[0];
     }
 
-    /** Passes the runs that end above the offset, until the visitor returns false. */
-    private void scan(long lane, IndexedRun last, long from, Predicate<IndexedRun> visitor) {
+    /** Passes the pages that end above the offset, until the visitor returns false. */
+    private void scan(long lane, Page last, long from, Predicate<Page> visitor) {
         boolean[] more = {from < last.end()};
         if (from < last.previousEnd()) {
             rows.scan(
-                    LiteLayout.earlierRunKey(lane, from + 1),
-                    LiteLayout.earlierRunKey(lane, last.end()),
+                    LiteLayout.earlierPageKey(lane, from + 1),
+                    LiteLayout.earlierPageKey(lane, last.end()),
                     (key, value) -> {
-                        more[0] = visitor.test(IndexedRun.decode(value));
+                        more[0] = visitor.test(Page.decode(value));
                         return more[0];
                     });
         }
@@ -194,13 +213,13 @@ public final class LiteIndex {
         }
     }
 
-    private @Nullable IndexedRun last(long lane) {
-        byte[] value = rows.get(LiteLayout.lastRunKey(lane));
-        return value == null ? null : IndexedRun.decode(value);
+    private @Nullable Page last(long lane) {
+        byte[] value = rows.get(LiteLayout.lastPageKey(lane));
+        return value == null ? null : Page.decode(value);
     }
 
-    private void putLast(long lane, IndexedRun run) {
-        rows.put(LiteLayout.lastRunKey(lane), run.encode());
+    private void putLast(long lane, Page page) {
+        rows.put(LiteLayout.lastPageKey(lane), page.encode());
     }
 
     private void putBatch(List<LaneRun> runs) {

@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Run;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,6 +24,8 @@ public final class LiteReady {
     private static final Comparator<Lane> IN_TURN =
             Comparator.comparingLong(Lane::dueMs).thenComparingLong(Lane::turn);
 
+    private static final int FILTER_BITS = 1 << 16;
+
     /** @param dueMs when its lease or backoff ends, or since when it has been free */
     public record Lane(
             long id, List<String> members, long dueMs, long turn, long unreached, long outstanding, long oldest) {}
@@ -33,6 +36,10 @@ public final class LiteReady {
     private final int generation;
     private final Map<Long, Lane> lanes = new HashMap<>();
     private final Map<String, NavigableSet<Lane>> byMember = new HashMap<>();
+    /** A Bloom filter of the subscribed lanes that have been read, so that a send to another costs no read. */
+    private final BitSet subscribed = new BitSet();
+
+    private int bitsSet;
     private Set<Long> changed = new LinkedHashSet<>();
     private long builtTo;
     private boolean built;
@@ -109,10 +116,23 @@ public final class LiteReady {
         changed.add(lane);
     }
 
+    void queued(long lane) {
+        if (subscribed.get(Math.floorMod(lane, FILTER_BITS))) {
+            changed(lane);
+        }
+    }
+
     void flush() {
         if (!changed.isEmpty()) {
             changed.forEach(this::update);
             changed = new LinkedHashSet<>();
+            if (bitsSet > FILTER_BITS / 8 && bitsSet > 4 * state.subscriptions.count(group.number())) {
+                // Most bits are of former subscriptions.
+                subscribed.clear();
+                bitsSet = 0;
+                builtTo = 0;
+                built = false;
+            }
         }
     }
 
@@ -122,6 +142,9 @@ public final class LiteReady {
         if (members.isEmpty()) {
             return;
         }
+        int bit = Math.floorMod(id, FILTER_BITS);
+        bitsSet += subscribed.get(bit) ? 0 : 1;
+        subscribed.set(bit);
         long position = state.position(group, id);
         long waiting = state.index.count(id, position, head.endOffset());
         List<Run> runs = group.lanes().runs(id);

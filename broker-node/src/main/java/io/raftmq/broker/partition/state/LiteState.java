@@ -82,7 +82,7 @@ public final class LiteState {
         if (head.indexesLite() && entry.hasTraits()) {
             List<LaneRun> runs = LaneRun.of(entry.baseOffset(), entry.count(), traits);
             index.append(runs);
-            ready.values().forEach(lanes -> runs.forEach(run -> lanes.changed(run.lane())));
+            ready.values().forEach(lanes -> runs.forEach(run -> lanes.queued(run.lane())));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.model.lite;
 
+import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.client.wire.BatchTraits;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,10 @@ import java.util.List;
 public record LaneRun(long lane, long first, int count) {
     public long end() {
         return first + count;
+    }
+
+    public OffsetRange range() {
+        return new OffsetRange(first, count);
     }
 
     /** How many of its offsets are in [from, to). */
