@@ -26,6 +26,7 @@ import io.raftmq.client.User;
 import io.raftmq.client.wire.KeyedPartition;
 import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.meta.record.FeatureLevel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -247,6 +248,23 @@ class LiteProtocolTest {
             producer.send(message.liteTopic("a").partition(-1).build());
             assertThat(consume("native").getSystemProperties().getLiteTopic()).isEqualTo("a");
             assertThatThrownBy(() -> message.messageGroup("other").build()).hasMessageContaining("both");
+        }
+    }
+
+    @Test
+    void mqadminChangesAndShowsAGroupsAttributes() throws Exception {
+        gateway.createUser("operator", true, User.Grants.NONE);
+        RemotingRequests tool = new RemotingRequests(name, name, name, 1);
+        String config = "{'groupName':'" + name + "','attributes':{'+lite.sub.model':'Exclusive'}}";
+        try (RemotingProbe remoting = new RemotingProbe(gateway.node.rocketMq().brokerAddress(), "operator")) {
+            assertThat(remoting.ask(tool.of(200)
+                                    .withBody(config.replace('\'', '"').getBytes(StandardCharsets.UTF_8)))
+                            .code())
+                    .isZero();
+
+            assertThat(gateway.admin().liteSettings(name))
+                    .contains(new LiteGroupSettings(name, false, true, false, false, 2_000));
+            assertThat(remoting.ask(tool.of(352)).body()).asString().contains("lite.bind.topic", "Exclusive");
         }
     }
 

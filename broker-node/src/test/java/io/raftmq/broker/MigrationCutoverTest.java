@@ -83,6 +83,13 @@ class MigrationCutoverTest extends MigrationFixture {
     }
 
     @Test
+    void liteTopicsAreReportedAndTheirGroupsRefused() {
+        group("bound", source.queue("sessions", "a:0").add("x", "__LITE_TOPIC", "a"), 0);
+        migrate(ONCE).fails(0, "their subscribers will not get the copies");
+        migrate("group bound").fails(1, "--lite-bind-topic");
+    }
+
+    @Test
     void attributesAndInflatedBodiesAreCopied() {
         group("disabled", source.queue("attributed", "a:0").range(0, 1), 0)
                 .special

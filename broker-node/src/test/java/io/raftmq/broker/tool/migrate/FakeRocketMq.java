@@ -187,7 +187,9 @@ public final class FakeRocketMq implements AutoCloseable {
                         each(
                                 groups.keySet(),
                                 name -> name + ":{'groupName':'" + name + "','retryMaxTimes':4,'consumeEnable':"
-                                        + !name.equals("disabled") + "}"));
+                                        + !name.equals("disabled")
+                                        + (name.equals("bound") ? ",'attributes':{'lite.bind.topic':'sessions'}" : "")
+                                        + "}"));
             case 203 ->
                 groups.get(group).isEmpty()
                         ? request.response(206)

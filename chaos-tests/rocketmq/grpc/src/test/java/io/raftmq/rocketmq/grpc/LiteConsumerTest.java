@@ -10,13 +10,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.simulation.Simulation;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.LitePushConsumer;
 import org.apache.rocketmq.client.apis.consumer.OffsetOption;
@@ -77,17 +80,21 @@ class LiteConsumerTest {
         }
 
         fixture.keep(consumer);
-        await("the last word", () -> printed.toString(UTF_8).endsWith("world\n"));
-        assertThat(printed.toString(UTF_8)).isEqualTo(block(guide, "text"));
+        // A leader change may repeat a message.
+        Supplier<List<String>> lines =
+                () -> printed.toString(UTF_8).lines().distinct().toList();
+        await("two lines", () -> lines.get().size() >= 2);
+        assertThat(lines.get()).isEqualTo(block(guide, "text").lines().toList());
         consumer.subscribeLite("session-8");
-        await("the earlier messages", () -> printed.toString(UTF_8).endsWith("session-8: Hello\nsession-8: world\n"));
+        await("the earlier messages", () -> lines.get().size() >= 4);
+        assertThat(lines.get()).endsWith("session-8: Hello", "session-8: world");
     }
 
     @Test
     void aSessionMovesBetweenTheMembersOfAnExclusiveGroup() throws Exception {
         bind(LiteGroupSettings.boundTo(fixture.topic).withExclusive(true).withQuota(2));
-        LitePushConsumer first = consumer("first");
-        LitePushConsumer second = consumer("second");
+        LitePushConsumer first = consumer("first", 0);
+        LitePushConsumer second = consumer("second", 1);
         first.subscribeLite("a");
         first.subscribeLite("b");
         assertThatThrownBy(() -> first.subscribeLite("c")).isInstanceOf(LiteSubscriptionQuotaExceededException.class);
@@ -95,7 +102,13 @@ class LiteConsumerTest {
         expect("first a 1");
 
         second.subscribeLite("a");
+        long takenNanos = System.nanoTime();
         await("the notice", () -> first.getLiteTopicSet().equals(Set.of("b")));
+        if (Simulation.isActive()) {
+            assertThat(Duration.ofNanos(System.nanoTime() - takenNanos))
+                    .as("before its next complete set")
+                    .isLessThan(Duration.ofSeconds(2));
+        }
         send("a", "2");
         expect("second a 2");
 
@@ -111,7 +124,7 @@ class LiteConsumerTest {
     void aWildcardGroupRetriesByItsPolicyAndInOrder() throws Exception {
         fixture.retries(3);
         bind(LiteGroupSettings.boundTo(fixture.topic).withWildcard(true));
-        consumer("all");
+        consumer("all", 2);
         send("a", "poison");
         send("a", "next");
 
@@ -129,10 +142,14 @@ class LiteConsumerTest {
         sender = fixture.producer();
     }
 
-    private LitePushConsumer consumer(String name) throws Exception {
+    /** It knows only one node, so a notice for it must come from there. */
+    private LitePushConsumer consumer(String name, int node) throws Exception {
         return fixture.keep(Fixture.PROVIDER
                 .newLitePushConsumerBuilder()
-                .setClientConfiguration(fixture.configuration())
+                .setClientConfiguration(
+                        ClientSettings.grpc(Fixture.broker().values("grpc").get(node))
+                                .enableSsl(false)
+                                .build())
                 .setConsumerGroup(fixture.group)
                 .bindTopic(fixture.topic)
                 .setConsumptionThreadCount(2)
@@ -152,7 +169,7 @@ class LiteConsumerTest {
                 "the deliveries and their acks",
                 () -> received.size() >= deliveries.length
                         && admin().groupProgress(fixture.group, fixture.topic).stream()
-                                .allMatch(each -> each.outstanding() == 0));
+                                .allMatch(each -> each.lag() == 0));
         assertThat(received).containsExactly(deliveries);
         received.clear();
     }
