@@ -116,7 +116,13 @@ class ConsoleTest {
 
         assertThat(admin.liteSettings("chatters"))
                 .contains(new LiteGroupSettings("chats", false, true, false, false, 7));
-        awaitPage("/groups/chatters", "Exclusive subscriptions");
+
+        try (SimpleConsumer consumer = client.simpleConsumer(
+                SimpleConsumerOptions.builder("chatters").subscribe("chats").build())) {
+            // It joins, which gives the group its page.
+            assertThatThrownBy(() -> receive(consumer, 1)).hasMessageContaining("needs a lite consumer");
+            awaitPage("/groups/chatters", "Exclusive subscriptions");
+        }
         admin.deleteGroup("chatters");
         admin.deleteTopic("chats");
     }

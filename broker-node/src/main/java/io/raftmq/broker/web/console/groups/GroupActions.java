@@ -174,7 +174,7 @@ public final class GroupActions {
                 canaryProperty);
     }
 
-    static Outcome alter(WebRequest request, Params form) {
+    private static Outcome alter(WebRequest request, Params form) {
         AdminParams.ofForm(form).alterGroup(request.admin(), form.text("group"));
         return new Outcome(label("done.saved"), Links.group(form.text("group")));
     }

@@ -4,18 +4,23 @@ import static io.raftmq.broker.web.console.view.Cell.count;
 import static io.raftmq.broker.web.console.view.Cell.label;
 import static io.raftmq.broker.web.console.view.Cell.text;
 
+import io.raftmq.broker.web.AdminParams;
 import io.raftmq.broker.web.console.site.Action;
+import io.raftmq.broker.web.console.site.Outcome;
 import io.raftmq.broker.web.console.view.Block;
 import io.raftmq.broker.web.console.view.Button;
 import io.raftmq.broker.web.console.view.Cell;
 import io.raftmq.broker.web.console.view.Field;
+import io.raftmq.broker.web.console.view.Links;
 import io.raftmq.broker.web.console.view.Page;
+import io.raftmq.broker.web.http.Params;
+import io.raftmq.broker.web.http.WebRequest;
 import io.raftmq.meta.model.LiteBinding;
 
-/** Binding groups to a parent of lite topics. The topic's page offers it, since a group has no page before that. */
+/** Binding groups to a parent of lite topics. The topic's page offers it, since a group has no page before its first consumer. */
 public final class LiteBindings {
     static final Action BIND = new Action(
-                    "group-bind", "action.bindLite", "action.bindLiteHelp", "group alter", GroupActions::alter)
+                    "group-bind", "action.bindLite", "action.bindLiteHelp", "group alter", LiteBindings::bind)
             .with(
                     Field.subject("group", "col.group").as(Field.Input.LINE),
                     Field.line("lite-bind-topic", "binding.parent", "").mandatory(),
@@ -61,6 +66,12 @@ public final class LiteBindings {
 
     public static Cell onOrOff(boolean on) {
         return label(on ? "binding.on" : "binding.off");
+    }
+
+    private static Outcome bind(WebRequest request, Params form) {
+        String topic = form.text("lite-bind-topic");
+        AdminParams.ofForm(form).alterGroup(request.admin(), form.text("group"));
+        return new Outcome(label("done.saved"), Links.topic(topic));
     }
 
     private static Field flag(String name, String key) {
