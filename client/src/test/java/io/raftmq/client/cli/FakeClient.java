@@ -122,6 +122,8 @@ final class FakeClient implements RaftMqClient {
             check();
             return switch (method) {
                 case "listTopics" -> List.copyOf(topics.keySet());
+                case "backlogLimit" -> -1L;
+                case "hasLiteTopics" -> false;
                 case "describeTopic" ->
                     Optional.ofNullable(topics.get(arguments[0]))
                             .map(partitions -> description((String) arguments[0], partitions.size()));
