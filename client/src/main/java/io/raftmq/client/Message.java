@@ -1,7 +1,5 @@
 package io.raftmq.client;
 
-import io.raftmq.client.wire.LiteTopics;
-import io.raftmq.client.wire.TimerKeys;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +8,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +23,13 @@ public final class Message {
 
     /** The property that holds the {@link #timerKey}. Consumers can read it. */
     public static final String TIMER_KEY = "raftmq.timer-key";
+
+    // The public API cannot use the wire package, whose TimerKeys and LiteTopics have the broker's form of these rules.
+    private static final String TIMER_STORED = "raftmq.timer-stored";
+    private static final String CANCEL_TIMER = "raftmq.cancel-timer";
+    private static final String LITE_TOPIC = "__LITE_TOPIC";
+    private static final Pattern LITE_TOPIC_NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+    private static final int MAX_TIMER_KEY_BYTES = 1_024;
 
     private static final Duration LONGEST_LIFE = Duration.ofDays(3_650);
 
@@ -82,16 +88,22 @@ public final class Message {
     }
 
     private void checkTimerKey() {
-        String problem = TimerKeys.problem(properties, deliverAt != null, messageGroup);
-        if (problem != null) {
-            throw new IllegalArgumentException(problem);
+        String key = properties.get(TIMER_KEY);
+        boolean forwarded = deliverAt == null && properties.containsKey(TIMER_STORED);
+        if (key != null && !forwarded) {
+            Checks.require(
+                    !key.isEmpty() && key.getBytes(StandardCharsets.UTF_8).length <= MAX_TIMER_KEY_BYTES,
+                    "a timer key must have 1 to " + MAX_TIMER_KEY_BYTES + " bytes");
+            Checks.require(
+                    messageGroup == null && dedupeKey() == null && partition < 0 && partitionKey == null,
+                    "a timer key chooses the partition, so its message cannot have a message group, a dedupe key, a partition or a partition key");
+            Checks.require(
+                    deliverAt != null,
+                    "a message with a timer key needs a delay or a delivery time, and cannot be in a transaction");
         }
         Checks.require(
-                timerKey() == null || (partition < 0 && partitionKey == null),
-                "a timer key chooses the partition, so its message cannot have a partition or a partition key");
-        Checks.require(
-                !properties.containsKey(TimerKeys.CANCEL),
-                "the property " + TimerKeys.CANCEL
+                !properties.containsKey(CANCEL_TIMER),
+                "the property " + CANCEL_TIMER
                         + " is only for RocketMQ's clients; cancel by key with Admin.cancelTimers, raftmq timer cancel or the HTTP API");
     }
 
@@ -311,12 +323,11 @@ public final class Message {
          * @param value 1 to 64 letters, digits, {@code -} or {@code _}
          */
         public Builder liteTopic(String value) {
-            String problem = LiteTopics.problem(Checks.notNull(value, "liteTopic"));
-            if (problem != null) {
-                throw new IllegalArgumentException(problem);
-            }
+            Checks.require(
+                    LITE_TOPIC_NAME.matcher(Checks.notNull(value, "liteTopic")).matches(),
+                    "the name of a lite topic must have 1 to 64 letters, digits, - or _");
             liteTopic = value;
-            return property(LiteTopics.PROPERTY, value);
+            return property(LITE_TOPIC, value);
         }
 
         public Builder partitionKey(@Nullable String value) {
@@ -353,7 +364,7 @@ public final class Message {
          */
         public Builder timerKey(String value) {
             property(TIMER_KEY, Checks.notNull(value, "timerKey"));
-            properties.remove(TimerKeys.STORED);
+            properties.remove(TIMER_STORED);
             return this;
         }
 
