@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.Admin;
+import io.raftmq.client.GroupLedger;
+import io.raftmq.client.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,7 +52,8 @@ final class CanaryRule implements AutoCloseable {
             Thread.sleep(1_000);
             return canaries.stream().allMatch(canary -> canary.seen().containsAll(probes));
         });
-        List<String> gray = send("gray", "gray");
+        transferLeader(admin);
+List<String> gray = send("gray", "gray");
         List<String> hard = send("hard", "gray");
         List<String> others = send("plain", null);
         others.addAll(send("blue", "blue"));
@@ -74,7 +77,15 @@ final class CanaryRule implements AutoCloseable {
         }
         expect(stable, hard, 1);
         expect(stable, send("after", "gray"), 1);
-    }
+for (Version old : stable) {
+assertThat(admin.groupLedger(old.group().name())).matches(GroupLedger::isBalanced, "balanced").matches(ledger -> ledger.counts().of(GroupLedger.Part.FILTERED) == 0, "nothing filtered");
+}
+}
+
+private void transferLeader(Admin admin) {
+var partition = admin.describeTopic(topic).orElseThrow().partitions().get(0);
+partition.replicas().stream().filter(node -> node != partition.leader()).findFirst().ifPresent(node -> admin.transferLeader(new TopicPartition(topic, 0), node));
+}
 
     private Version start(Library library, Site.Group group, String filter) throws Exception {
         List<String> seen = new CopyOnWriteArrayList<>();
