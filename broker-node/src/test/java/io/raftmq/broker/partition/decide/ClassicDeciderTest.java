@@ -199,13 +199,16 @@ class ClassicDeciderTest {
     }
 
     @Test
-void aStableMembersLockOutlastsTheCanary() {
-decide(ClassicQueueRequest.newBuilder().setAction(CLASSIC_LOCK).setClientId("a").setFilters(filter(1).toBuilder().setOwn(7).setDeclared(1)));
+    void aStableMembersLockOutlastsTheCanary() {
+        decide(ClassicQueueRequest.newBuilder()
+                .setAction(CLASSIC_LOCK)
+                .setClientId("a")
+                .setFilters(filter(1).toBuilder().setOwn(7).setDeclared(1)));
 
-assertThat(split(CLASSIC_LOCK, "b", 1, 0).holder()).isEqualTo("a");
-}
+        assertThat(split(CLASSIC_LOCK, "b", 1, 0).holder()).isEqualTo("a");
+    }
 
-private ClassicQueue decide(ClassicQueueRequest.Builder request) {
+    private ClassicQueue decide(ClassicQueueRequest.Builder request) {
         return p.committed(p.leader.classic().decide(request.setGroup("g").build(), 1, now()));
     }
 

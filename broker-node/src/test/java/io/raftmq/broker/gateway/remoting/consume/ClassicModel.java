@@ -287,11 +287,7 @@ final class ClassicModel {
         long end = queue.end();
         for (int round = 0; round < SETTLING_ROUNDS; round++) {
             int movesBefore = moves();
-            // Only a canary that does not report its cache needs further messages for the offset to follow.
-            produce(
-                    gateway.canaries == null
-                            ? new int[] {1, 2}
-                            : new int[] {consumers.get(CONSUMERS - 1).filter, ModelCanaries.STABLE});
+            produce(gateway.canaries == null ? new int[] {1, 2} : new int[] {1, 2, ModelCanaries.STABLE});
             pass(ClassicDecider.LOCK_MS / 3);
             if (round >= 2) {
                 gateway.forgetSplit();

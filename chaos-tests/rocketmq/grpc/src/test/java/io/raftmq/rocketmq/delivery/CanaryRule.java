@@ -53,7 +53,7 @@ final class CanaryRule implements AutoCloseable {
             return canaries.stream().allMatch(canary -> canary.seen().containsAll(probes));
         });
         transferLeader(admin);
-List<String> gray = send("gray", "gray");
+        List<String> gray = send("gray", "gray");
         List<String> hard = send("hard", "gray");
         List<String> others = send("plain", null);
         others.addAll(send("blue", "blue"));
@@ -77,15 +77,20 @@ List<String> gray = send("gray", "gray");
         }
         expect(stable, hard, 1);
         expect(stable, send("after", "gray"), 1);
-for (Version old : stable) {
-assertThat(admin.groupLedger(old.group().name())).matches(GroupLedger::isBalanced, "balanced").matches(ledger -> ledger.counts().of(GroupLedger.Part.FILTERED) == 0, "nothing filtered");
-}
-}
+        for (Version old : stable) {
+            assertThat(admin.groupLedger(old.group().name()))
+                    .matches(GroupLedger::isBalanced, "balanced")
+                    .matches(ledger -> ledger.counts().of(GroupLedger.Part.FILTERED) == 0, "nothing filtered");
+        }
+    }
 
-private void transferLeader(Admin admin) {
-var partition = admin.describeTopic(topic).orElseThrow().partitions().get(0);
-partition.replicas().stream().filter(node -> node != partition.leader()).findFirst().ifPresent(node -> admin.transferLeader(new TopicPartition(topic, 0), node));
-}
+    private void transferLeader(Admin admin) {
+        var partition = admin.describeTopic(topic).orElseThrow().partitions().get(0);
+        partition.replicas().stream()
+                .filter(node -> node != partition.leader())
+                .findFirst()
+                .ifPresent(node -> admin.transferLeader(new TopicPartition(topic, 0), node));
+    }
 
     private Version start(Library library, Site.Group group, String filter) throws Exception {
         List<String> seen = new CopyOnWriteArrayList<>();
