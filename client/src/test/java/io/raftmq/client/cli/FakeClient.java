@@ -136,6 +136,7 @@ final class FakeClient implements RaftMqClient {
                 }
                 case "describeGroup" -> Optional.empty();
                 case "groupCanaries" -> GroupCanaries.NONE;
+                case "liteSettings" -> Optional.empty();
                 case "groupRefusals", "listGroups" -> List.of();
                 case "previewDeleteTopic" ->
                     throw new RaftMqException(FailureCode.UNKNOWN_API, false, false, "as in 0.2.0");
