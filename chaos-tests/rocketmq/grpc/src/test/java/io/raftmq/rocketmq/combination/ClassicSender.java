@@ -30,10 +30,16 @@ final class ClassicSender implements Sender, TransactionListener {
     @Override
     public void send(TrackedMessage tracked) throws Exception {
         Message message = new Message(tracked.topic, tracked.tag, tracked.body().getBytes(UTF_8));
-        if (tracked.kind == Kind.TIMER) {
+        tracked.properties().forEach(message::putUserProperty);
+        if (tracked.kind == Kind.URGENT) {
+            message.setPriority(TrackedMessage.URGENT_PRIORITY);
+        }
+        if (tracked.isTimer()) {
             message.setDeliverTimeMs(timeline.instant(tracked.dueAt()).toEpochMilli());
         }
-        if (tracked.kind == Kind.FIFO) {
+        if (tracked.lite) {
+            MessageAccessor.putProperty(message, MessageConst.PROPERTY_LITE_TOPIC, tracked.messageGroup());
+        } else if (tracked.kind == Kind.FIFO) {
             // A selector orders only the queue. Consumers that take leases need the message group.
             MessageAccessor.putProperty(message, MessageConst.PROPERTY_SHARDING_KEY, tracked.messageGroup());
         }

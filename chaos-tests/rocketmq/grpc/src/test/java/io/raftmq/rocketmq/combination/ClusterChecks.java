@@ -6,13 +6,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftmq.chaos.tier.TierProbe;
 import io.raftmq.client.MoveProgress;
+import io.raftmq.client.SimpleConsumer;
+import io.raftmq.client.SimpleConsumerOptions;
+import io.raftmq.client.StartFrom;
+import io.raftmq.rocketmq.combination.TrackedMessage.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** What is required of the replicas and the object store. */
 record ClusterChecks(Cluster cluster) {
@@ -117,6 +123,25 @@ record ClusterChecks(Cluster cluster) {
         }
         cluster.timeline.within(
                 CATCH_UP_SECONDS, () -> assertThat(cluster.store.keys("")).allMatch(key -> key.startsWith("marker/")));
+    }
+
+    /** A new group gets all urgent messages of an idle partition before any other. The workload's own group seldom has a backlog. */
+    void checkPriorities(WorkloadPlan workload) {
+        Map<Integer, List<Boolean>> urgent = new TreeMap<>();
+        var options = SimpleConsumerOptions.builder(workload.name() + "-late")
+                .subscribe(workload.name())
+                .startFrom(StartFrom.earliest());
+        try (SimpleConsumer consumer = cluster.site().nativeClient().simpleConsumer(options.build())) {
+            Stream.generate(() -> consumer.receive(1, Duration.ofHours(1), Duration.ofSeconds(2)))
+                    .takeWhile(received -> !received.isEmpty())
+                    .flatMap(List::stream)
+                    .forEach(message -> urgent.computeIfAbsent(message.partition(), partition -> new ArrayList<>())
+                            .add(message.bodyAsString().endsWith(Kind.URGENT.name())));
+        }
+        assertThat(urgent)
+                .as("which messages of each partition were urgent")
+                .matches(all -> workload.has(Feature.RETENTION) || !all.isEmpty())
+                .allSatisfy((partition, order) -> assertThat(order).isSortedAccordingTo(Comparator.reverseOrder()));
     }
 
     TierProbe probe() {

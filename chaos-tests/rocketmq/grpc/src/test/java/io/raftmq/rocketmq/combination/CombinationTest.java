@@ -54,9 +54,11 @@ class CombinationTest {
             Plan plan = Plan.draw(seed);
             Set<Feature> features = EnumSet.allOf(Feature.class);
             features.removeIf(feature -> feature == Feature.TIER && !plan.tier());
-            features.forEach(one -> features.forEach(other -> assertThat(plan.workloads())
-                    .as("%s and %s", one, other)
-                    .anyMatch(workload -> workload.has(one) && workload.has(other))));
+            features.forEach(one -> features.stream()
+                    .filter(one::combinesWith)
+                    .forEach(other -> assertThat(plan.workloads())
+                            .as("%s and %s", one, other)
+                            .anyMatch(workload -> workload.has(one) && workload.has(other))));
             assertThat(plan.workloads()).extracting(WorkloadPlan::producer).contains(Protocol.values());
             assertThat(plan.workloads()).extracting(WorkloadPlan::consumer).contains(ConsumerKind.values());
         }

@@ -29,6 +29,14 @@ enum ConsumerKind {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+    boolean supports(Feature feature) {
+        return switch (feature) {
+            case CANARY -> this != QUEUE_BOUND;
+            case LITE -> this == GRPC;
+            default -> true;
+        };
+    }
+
     boolean isNative() {
         return this == NATIVE || this == QUEUE_BOUND;
     }

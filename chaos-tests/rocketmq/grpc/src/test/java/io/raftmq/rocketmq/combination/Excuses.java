@@ -3,6 +3,7 @@ package io.raftmq.rocketmq.combination;
 import io.raftmq.rocketmq.combination.Timeline.Effect;
 import io.raftmq.rocketmq.combination.Timeline.Event;
 import io.raftmq.rocketmq.combination.TrackedMessage.Delivery;
+import io.raftmq.rocketmq.combination.TrackedMessage.Kind;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -20,6 +21,17 @@ record Excuses(Timeline timeline, Workload workload) {
     boolean sendMayFail(TrackedMessage message) {
         return !during(message.sentAt - RECOVERY_MS, message.returnedAt, Effect.FAULT, Effect.DISASTER)
                 .isEmpty();
+    }
+
+    boolean metBacklogLimit(TrackedMessage message) {
+        return message.kind != Kind.CANCELLATION
+                && !during(message.sentAt - ACK_MS, message.returnedAt, Effect.BACKLOG_LIMIT)
+                        .isEmpty();
+    }
+
+    /** An attempt that the producer gave up can arrive after its next send. */
+    boolean mayArriveLate(TrackedMessage message) {
+        return !message.isAcknowledged() || maxCopies(message) > 1;
     }
 
     boolean mayBeLost(TrackedMessage message) {

@@ -1,5 +1,7 @@
 package io.raftmq.rocketmq.combination;
 
+import java.util.Set;
+
 /** What a workload may use. All workloads also have plain messages, and some whose listener fails once or always. */
 enum Feature {
     FIFO,
@@ -14,5 +16,27 @@ enum Feature {
     TAKEOVER,
     /** The group is reset to the earliest message. */
     RESET,
-    TIER
+    TIER,
+    /** A classic producer sends some messages with a priority. */
+    PRIORITY,
+    /** Some timers are replaced or cancelled by their key. */
+    TIMER_KEY,
+    /** The group is paused until the topic refuses sends. */
+    BACKLOG_LIMIT,
+    /** A canary runs beside the other members, and later leaves. */
+    CANARY,
+    /** Each message belongs to a lite topic, and two members subscribe to different ones. */
+    LITE;
+
+    boolean combinesWith(Feature other) {
+        return !excluded().contains(other) && !other.excluded().contains(this);
+    }
+
+    private Set<Feature> excluded() {
+        return switch (this) {
+            case CANARY -> Set.of(TAKEOVER);
+            case LITE -> Set.of(TIMER, TRANSACTION, FILTER, TAKEOVER, PRIORITY, TIMER_KEY, CANARY);
+            default -> Set.of();
+        };
+    }
 }

@@ -100,7 +100,10 @@ final class GroupChecks {
     }
 
     private void checkSends() {
-        none("sends failed without a fault", message -> message.failure != null && !excuses.sendMayFail(message));
+        none(
+                "sends failed without a fault",
+                message ->
+                        message.failure != null && !excuses.sendMayFail(message) && !excuses.metBacklogLimit(message));
         none("are stored too often", message -> found(message) > excuses.maxCopies(message));
         none(
                 "are acknowledged but not stored",
@@ -143,8 +146,8 @@ final class GroupChecks {
 
     private void checkDeliveries() {
         none(
-                "were delivered after a rollback",
-                message -> message.kind == Kind.ROLLED_BACK && (found(message) > 0 || !message.deliveries.isEmpty()));
+                "were delivered after a rollback, a cancellation or a replacement",
+                message -> isWithdrawn(message) && (found(message) > 0 || !message.deliveries.isEmpty()));
         none(
                 "passed a filter that they do not match",
                 message -> message.tag.equals(TrackedMessage.UNWANTED_TAG) && !message.deliveries.isEmpty());
@@ -181,7 +184,7 @@ final class GroupChecks {
             if (message.kind != Kind.FIFO || message.deliveries.isEmpty()) {
                 continue;
             }
-            String key = message.messageGroup() + (workload.splitsQueues() ? message.tag : "");
+            String key = message.messageGroup() + (workload.splitsQueues() ? message.tag + message.gray : "");
             TrackedMessage earlier = previous.get(key);
             Delivery first = message.deliveries.get(0);
             if (earlier != null
@@ -247,22 +250,37 @@ final class GroupChecks {
                 : 0;
     }
 
+    /** Whether the message must never get an offset. */
+    private boolean isWithdrawn(TrackedMessage message) {
+        return switch (message.kind) {
+            case ROLLED_BACK, CANCELLATION -> true;
+            case SUPERSEDED ->
+                message.partner.isAcknowledged()
+                        && message.partner.returnedAt
+                                < message.dueAt() - Fault.MAX_CLOCK_OFFSET.toMillis() - CLOCK_PRECISION_MS
+                        && !metWrongClocks(message)
+                        && !excuses.mayArriveLate(message)
+                        && !excuses.mayBeLost(message.partner);
+            default -> false;
+        };
+    }
+
     private long found(TrackedMessage message) {
         return stored.getOrDefault(message.body(), 0L);
     }
 
     /** How many offsets the message has had at least. */
     private long minCopies(TrackedMessage message) {
-        boolean certain = message.kind != Kind.ROLLED_BACK
-                && (message.isAcknowledged() || !message.deliveries.isEmpty())
+        boolean replaceable = message.kind == Kind.SUPERSEDED
+                || (message.kind == Kind.REPLACEMENT && excuses.mayArriveLate(message.partner));
+        boolean certain = !isWithdrawn(message)
+                && ((message.isAcknowledged() && !replaceable) || !message.deliveries.isEmpty())
                 && !excuses.mayBeLost(message);
         return Math.max(found(message), certain ? 1 : 0);
     }
 
     private long maxCopies(TrackedMessage message) {
-        return plan.has(Feature.RETENTION) && message.kind != Kind.ROLLED_BACK
-                ? excuses.maxCopies(message)
-                : found(message);
+        return plan.has(Feature.RETENTION) && !isWithdrawn(message) ? excuses.maxCopies(message) : found(message);
     }
 
     private long copies(Predicate<TrackedMessage> which) {
@@ -297,7 +315,7 @@ final class GroupChecks {
 
     @Override
     public String toString() {
-        return "%s at %d: %d sends, %d failed, %d processed, %d repeatedly; %s"
+        return "%s at %d: %d sends, %d failed, %d withdrawn, %d processed, %d repeatedly; %s"
                 .formatted(
                         plan.name(),
                         cluster.timeline.now(),
@@ -305,6 +323,7 @@ final class GroupChecks {
                         messages.stream()
                                 .filter(message -> !message.isAcknowledged())
                                 .count(),
+                        messages.stream().filter(this::isWithdrawn).count(),
                         messages.stream().filter(TrackedMessage::isProcessed).count(),
                         messages.stream()
                                 .filter(message -> message.successes().size() > 1)

@@ -47,11 +47,13 @@ final class GrpcSender implements Sender {
                 .setTopic(message.topic)
                 .setTag(message.tag)
                 .setBody(message.body().getBytes(UTF_8));
-        switch (message.kind) {
-            case FIFO -> builder.setMessageGroup(message.messageGroup());
-            case TIMER ->
-                builder.setDeliveryTimestamp(timeline.instant(message.dueAt()).toEpochMilli());
-            default -> {}
+        message.properties().forEach(builder::addProperty);
+        if (message.lite) {
+            builder.setLiteTopic(message.messageGroup());
+        } else if (message.kind == Kind.FIFO) {
+            builder.setMessageGroup(message.messageGroup());
+        } else if (message.isTimer()) {
+            builder.setDeliveryTimestamp(timeline.instant(message.dueAt()).toEpochMilli());
         }
         if (!message.isTransaction()) {
             producer.send(builder.build());

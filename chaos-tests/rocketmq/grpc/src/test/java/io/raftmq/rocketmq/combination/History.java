@@ -61,6 +61,9 @@ final class History implements AutoCloseable {
                     try (workload) {
                         workload.traffic.stop();
                         GroupChecks.run(cluster, workload);
+                        if (workload.plan.has(Feature.PRIORITY)) {
+                            checks.checkPriorities(workload.plan);
+                        }
                     }
                 }));
         timeline.require("the comparison of replicas", checks::compareReplicas);

@@ -1,6 +1,7 @@
 package io.raftmq.rocketmq.combination;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.rocketmq.combination.TrackedMessage.Kind;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,9 +21,12 @@ record HttpSender(Cluster cluster) implements Sender {
     @Override
     public void send(TrackedMessage message) throws Exception {
         Map<String, Object> fields = new TreeMap<>(Map.of("body", message.body(), "tag", message.tag));
+        fields.put("properties", message.properties());
+        if (message.lite || message.kind == Kind.FIFO) {
+            fields.put(message.lite ? "liteTopic" : "messageGroup", message.messageGroup());
+        }
         switch (message.kind) {
-            case FIFO -> fields.put("messageGroup", message.messageGroup());
-            case TIMER ->
+            case TIMER, SUPERSEDED, REPLACEMENT ->
                 fields.put(
                         "deliverAt", cluster.timeline.instant(message.dueAt()).toString());
             case EXPIRING -> fields.put("ttl", TrackedMessage.TIME_TO_LIVE.toSeconds() + "s");
@@ -32,15 +36,24 @@ record HttpSender(Cluster cluster) implements Sender {
         if (nodes.isEmpty()) {
             throw new IOException("no node serves");
         }
-        post(cluster.http(nodes.get(message.number % nodes.size())), "topics/" + message.topic + "/messages", fields);
+        String node = cluster.http(nodes.get(message.number % nodes.size()));
+        if (message.kind == Kind.CANCELLATION) {
+            call("DELETE", node, "topics/" + message.topic + "/timers?key=" + message.timerKey(), "");
+        } else {
+            post(node, "topics/" + message.topic + "/messages", fields);
+        }
     }
 
     static String post(String node, String path, Map<String, Object> fields) throws Exception {
+        return call("POST", node, path, JSON.writeValueAsString(fields));
+    }
+
+    private static String call(String method, String node, String path, String body) throws Exception {
         HttpResponse<String> response = HTTP.send(
                 HttpRequest.newBuilder(URI.create("http://" + node + "/api/v1/" + path))
                         .header("Content-Type", "application/json")
                         .timeout(Duration.ofSeconds(40))
-                        .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(fields)))
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() / 100 != 2) {

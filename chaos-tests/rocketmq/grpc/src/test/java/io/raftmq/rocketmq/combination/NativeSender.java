@@ -2,21 +2,25 @@ package io.raftmq.rocketmq.combination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftmq.client.Admin;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
+import io.raftmq.rocketmq.combination.TrackedMessage.Kind;
 import java.time.Duration;
 import java.util.List;
 
 final class NativeSender implements Sender {
     private final Timeline timeline;
+    private final Admin admin;
     private final Producer producer;
     private final TransactionProducer transactions;
 
     NativeSender(Cluster cluster) {
         timeline = cluster.timeline;
+        admin = cluster.admin();
         producer = cluster.site().nativeClient().producer();
         var options = TransactionProducerOptions.builder("native-producers")
                 .firstCheck(Duration.ofSeconds(6))
@@ -38,6 +42,8 @@ final class NativeSender implements Sender {
             transactions.send(
                     build(message),
                     transaction -> message.awaitsCheck() ? TransactionDecision.UNKNOWN : decision(message.body()));
+        } else if (message.kind == Kind.CANCELLATION) {
+            admin.cancelTimers(message.topic, message.timerKey());
         } else {
             producer.send(build(message));
         }
@@ -50,9 +56,14 @@ final class NativeSender implements Sender {
     private Message build(TrackedMessage message) {
         Message.Builder builder =
                 Message.builder(message.topic).tag(message.tag).body(message.body());
+        message.properties().forEach(builder::property);
+        if (message.lite) {
+            builder.liteTopic(message.messageGroup());
+        } else if (message.kind == Kind.FIFO) {
+            builder.messageGroup(message.messageGroup());
+        }
         switch (message.kind) {
-            case FIFO -> builder.messageGroup(message.messageGroup());
-            case TIMER -> builder.deliverAt(timeline.instant(message.dueAt()));
+            case TIMER, SUPERSEDED, REPLACEMENT -> builder.deliverAt(timeline.instant(message.dueAt()));
             case EXPIRING -> builder.timeToLive(TrackedMessage.TIME_TO_LIVE);
             default -> {}
         }

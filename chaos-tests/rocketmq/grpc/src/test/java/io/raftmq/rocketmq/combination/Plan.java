@@ -26,10 +26,10 @@ record Plan(
         List<Operation> operations,
         List<Scenario> scenarios,
         List<ScheduledFault> faults) {
-    private static final int WORKLOADS = 12;
+    private static final int WORKLOADS = 14;
     private static final int CANDIDATES = 200;
-    /** A dozen workloads cannot cover all pairs of traits, so those of two features come first. */
-    private static final int FEATURE_WEIGHT = 5;
+    /** So few workloads cannot cover all pairs of traits, so those of two features come first. */
+    private static final int FEATURE_WEIGHT = 10;
 
     /** Whether the cluster has a standby site, and how that becomes active. Without one, a fourth node gives moves a target. */
     enum Standby {

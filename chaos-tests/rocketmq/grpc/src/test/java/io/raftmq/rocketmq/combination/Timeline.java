@@ -26,6 +26,8 @@ final class Timeline {
         /** The group's members change. */
         REBALANCE,
         RESET,
+        /** The topic may refuse sends. */
+        BACKLOG_LIMIT,
         /** What is written meanwhile may never reach the promoted site. */
         DISASTER
     }

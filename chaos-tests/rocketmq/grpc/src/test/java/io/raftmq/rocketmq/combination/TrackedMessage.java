@@ -2,6 +2,8 @@ package io.raftmq.rocketmq.combination;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A message, and all that its producer and its group's listeners saw of it. */
@@ -10,6 +12,7 @@ final class TrackedMessage {
     static final String ADDED_TAG = "b";
     static final String UNWANTED_TAG = "x";
     static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);
+    static final int URGENT_PRIORITY = 7;
 
     enum Kind {
         PLAIN,
@@ -17,7 +20,12 @@ final class TrackedMessage {
         TIMER,
         EXPIRING,
         COMMITTED,
-        ROLLED_BACK
+        ROLLED_BACK,
+        URGENT,
+        /** A timer whose key is used again at once, by one of the next two kinds. */
+        SUPERSEDED,
+        REPLACEMENT,
+        CANCELLATION
     }
 
     /** What listeners do with it. */
@@ -45,6 +53,12 @@ final class TrackedMessage {
     final List<Delivery> deliveries = new CopyOnWriteArrayList<>();
     volatile long returnedAt = Timeline.NEVER;
     volatile Exception failure;
+
+    // These are set before the send.
+    volatile boolean gray;
+    volatile boolean lite;
+    /** The other message with this timer key. */
+    volatile TrackedMessage partner;
 
     TrackedMessage(String topic, int number, Protocol protocol, Kind kind, String tag, Handling handling, long sentAt) {
         this.topic = topic;
@@ -79,7 +93,25 @@ final class TrackedMessage {
     }
 
     long dueAt() {
-        return sentAt + (kind == Kind.TIMER ? 1_000 + number % 5 * 1_300 : 0);
+        return sentAt + (isTimer() ? 1_000 + number % 5 * 1_300 : 0);
+    }
+
+    boolean isTimer() {
+        return kind == Kind.TIMER || kind == Kind.SUPERSEDED || kind == Kind.REPLACEMENT;
+    }
+
+    String timerKey() {
+        return "timer-" + (kind == Kind.SUPERSEDED ? number : partner.number);
+    }
+
+    Map<String, String> properties() {
+        Map<String, String> properties = new TreeMap<>(gray ? Canary.MARK : Map.of());
+        switch (kind) {
+            case SUPERSEDED, REPLACEMENT -> properties.put("raftmq.timer-key", timerKey());
+            case CANCELLATION -> properties.put("raftmq.cancel-timer", timerKey());
+            default -> {}
+        }
+        return properties;
     }
 
     boolean isAcknowledged() {
@@ -106,7 +138,7 @@ final class TrackedMessage {
         return "%s (tag %s, %s, sent by %s from %d to %d%s, delivered %s)"
                 .formatted(
                         body(),
-                        tag,
+                        tag + (gray ? ", gray" : ""),
                         handling,
                         protocol,
                         sentAt,

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Draws and sends one workload's messages, and remembers them. */
@@ -24,6 +25,7 @@ final class Traffic {
     private final Map<String, TrackedMessage> byBody = new LinkedHashMap<>();
     private final Loops loop = new Loops();
     private long deliveries;
+    private volatile boolean marksGray;
 
     Traffic(WorkloadPlan plan, Cluster cluster, Map<Protocol, Sender> senders) {
         this.plan = plan;
@@ -32,8 +34,10 @@ final class Traffic {
         random = cluster.plan.random("traffic of " + plan.name());
         for (Feature feature : plan.features()) {
             switch (feature) {
-                case FIFO -> kinds.addAll(List.of(Kind.FIFO, Kind.FIFO, Kind.FIFO));
+                case FIFO, LITE -> kinds.addAll(List.of(Kind.FIFO, Kind.FIFO, Kind.FIFO));
                 case TIMER -> kinds.add(Kind.TIMER);
+                case PRIORITY -> kinds.add(Kind.URGENT);
+                case TIMER_KEY -> kinds.add(Kind.SUPERSEDED);
                 case TTL -> kinds.add(Kind.EXPIRING);
                 case TRANSACTION -> kinds.addAll(List.of(Kind.COMMITTED, Kind.ROLLED_BACK));
                 case FILTER -> tags.addAll(List.of(TrackedMessage.FIRST_TAG, TrackedMessage.UNWANTED_TAG));
@@ -44,7 +48,26 @@ final class Traffic {
 
     /** Only this loop sends FIFO messages, so their numbers are their order. */
     void start() {
-        loop.add(PAUSE_MS, count -> send(draw(plan.producer(), Plan.pick(kinds, random), drawHandling())));
+        loop.add(PAUSE_MS, count -> sendNext(Plan.pick(kinds, random)));
+    }
+
+    private void sendNext(Kind kind) throws InterruptedException {
+        TrackedMessage message = draw(kind == Kind.URGENT ? Protocol.CLASSIC : plan.producer(), kind, drawHandling());
+        send(message);
+        if (kind == Kind.SUPERSEDED) {
+            Thread.sleep(random.nextInt(PAUSE_MS));
+            message.partner = draw(
+                    Plan.pick(List.of(Protocol.values()), random),
+                    random.nextBoolean() ? Kind.REPLACEMENT : Kind.CANCELLATION,
+                    drawHandling());
+            message.partner.partner = message;
+            send(message.partner);
+        }
+    }
+
+    /** From now on, some messages are for the canary. */
+    void markGray() {
+        marksGray = true;
     }
 
     void stop() throws Exception {
@@ -78,6 +101,8 @@ final class Traffic {
     private synchronized TrackedMessage draw(Protocol protocol, Kind kind, Handling handling) {
         TrackedMessage message = new TrackedMessage(
                 plan.name(), byBody.size(), protocol, kind, Plan.pick(tags, random), handling, timeline.now());
+        message.lite = plan.has(Feature.LITE);
+        message.gray = marksGray && message.tag.equals(TrackedMessage.FIRST_TAG) && message.number % 2 == 0;
         byBody.put(message.body(), message);
         return message;
     }
@@ -95,11 +120,15 @@ final class Traffic {
         messages.forEach(message -> message.returnedAt = timeline.now());
     }
 
-    synchronized boolean deliver(String body, ConsumerKind consumer) {
+    /** @param allowed the messages that this member may receive */
+    synchronized boolean deliver(String body, ConsumerKind consumer, Predicate<TrackedMessage> allowed) {
         TrackedMessage message = byBody.get(body);
         if (message == null) {
             timeline.violation(plan.name() + ": received a message that was not sent to it: " + body);
             return true;
+        }
+        if (!allowed.test(message)) {
+            timeline.violation(message + " went to the wrong member at " + timeline.now());
         }
         return message.deliver(timeline.now(), deliveries++, consumer);
     }

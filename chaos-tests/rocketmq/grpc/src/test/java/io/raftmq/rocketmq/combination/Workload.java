@@ -1,5 +1,7 @@
 package io.raftmq.rocketmq.combination;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.rocketmq.combination.Timeline.Effect;
@@ -24,6 +26,8 @@ final class Workload implements AutoCloseable {
     private final Timeline timeline;
     private final Random random;
     private final Site.Group group;
+    private final Canary canary;
+    private final LiteMembers liteMembers;
     /** By their filters. */
     private final Map<String, AutoCloseable> members = new LinkedHashMap<>();
 
@@ -47,15 +51,25 @@ final class Workload implements AutoCloseable {
         }
         cluster.admin().createTopic(plan.name(), plan.partitions(), settings);
         group = cluster.site().declare(plan.name(), RETRIES);
+        canary = new Canary(cluster, plan, traffic);
+        liteMembers = new LiteMembers(cluster, plan.name(), traffic);
     }
 
     void start() throws Exception {
-        addMember(plan.has(Feature.FILTER) ? TrackedMessage.FIRST_TAG : "*");
+        if (plan.has(Feature.LITE)) {
+            liteMembers.start();
+        } else {
+            addMember(plan.has(Feature.FILTER) ? TrackedMessage.FIRST_TAG : "*");
+        }
+        if (plan.has(Feature.CANARY)) {
+            canary.start(group);
+        }
         traffic.start();
     }
 
     /** Makes each change once, at a random time, while a batch is partly consumed. */
     void change() throws Exception {
+        long canaryLeavesAt = timeline.now() + 15_000 + random.nextInt(15_000);
         Map<Feature, Timeline.Action> changes = new EnumMap<>(Feature.class);
         changes.put(Feature.FILTER, this::addTag);
         changes.put(Feature.TAKEOVER, this::takeOver);
@@ -63,12 +77,18 @@ final class Workload implements AutoCloseable {
         changes.put(Feature.RETENTION, () -> pause(RETENTION.plusSeconds(3)));
         changes.put(Feature.TTL, () -> pause(TrackedMessage.TIME_TO_LIVE.plusSeconds(1)));
         changes.put(Feature.TIER, () -> pause(Duration.ofSeconds(4)));
+        changes.put(Feature.BACKLOG_LIMIT, this::exceedBacklogLimit);
+        changes.put(Feature.LITE, liteMembers::handOver);
         changes.keySet().retainAll(plan.features());
         for (Timeline.Action change : Plan.shuffled(List.copyOf(changes.values()), random)) {
             Thread.sleep(random.nextInt(24_000 / changes.size()));
             traffic.sendBatch();
             Thread.sleep(random.nextInt(500));
             change.run();
+        }
+        if (plan.has(Feature.CANARY)) {
+            Thread.sleep(Math.max(0, canaryLeavesAt - timeline.now()));
+            canary.leave();
         }
     }
 
@@ -118,6 +138,20 @@ final class Workload implements AutoCloseable {
         });
     }
 
+    /** Afterwards the limit is one that the group never reaches. */
+    private void exceedBacklogLimit() throws Exception {
+        timeline.record("backlog limit", plan.name(), Effect.BACKLOG_LIMIT, () -> {
+            timeline.within(60, () -> cluster.admin().setBacklogLimit(plan.name(), 3));
+            timeline.within(60, () -> cluster.admin().pauseGroup(group.name()));
+            timeline.within(
+                    90,
+                    () -> assertThat(traffic.sendPlain(Protocol.HTTP).failure)
+                            .hasMessageContaining("group " + group.name() + " lags"));
+            timeline.within(60, () -> cluster.admin().resumeGroup(group.name()));
+            timeline.within(60, () -> cluster.admin().setBacklogLimit(plan.name(), 10_000));
+        });
+    }
+
     void afterRecovery() {
         addedTagWantedFrom = Math.min(addedTagWantedFrom, timeline.now() + Excuses.RECOVERY_MS);
     }
@@ -141,7 +175,10 @@ final class Workload implements AutoCloseable {
         ConsumerKind kind = consumer;
         timeline.within(90, () -> {
             Member member = new Member(
-                    group, Map.of(plan.name(), filter), Site.name("client"), body -> traffic.deliver(body, kind));
+                    group,
+                    Map.of(plan.name(), filter),
+                    Site.name("client"),
+                    body -> traffic.deliver(body, kind, message -> !canary.reserves(message)));
             members.put(filter, kind.start(cluster.site(), member, random));
         });
     }
@@ -153,7 +190,7 @@ final class Workload implements AutoCloseable {
 
     /** Whether classic members may have read the same queues with different filters. */
     boolean splitsQueues() {
-        return sideBySide && plan.anyConsumer(ConsumerKind::isClassic);
+        return (sideBySide || plan.has(Feature.CANARY)) && plan.anyConsumer(ConsumerKind::isClassic);
     }
 
     /** Whether the group's filters must let the message through. */
@@ -166,6 +203,8 @@ final class Workload implements AutoCloseable {
     public void close() throws Exception {
         traffic.stop();
         stopMembers();
+        canary.close();
+        liteMembers.close();
     }
 
     @Override

@@ -22,10 +22,17 @@ record WorkloadPlan(
         Set<Feature> features) {
     static WorkloadPlan draw(String name, boolean tier, Random random) {
         Protocol producer = Plan.pick(List.of(Protocol.values()), random);
-        Set<Feature> features = EnumSet.allOf(Feature.class);
-        features.removeIf(
-                feature -> !producer.supports(feature) || (feature == Feature.TIER && !tier) || random.nextBoolean());
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (Feature feature : Plan.shuffled(List.of(Feature.values()), random)) {
+            if (producer.supports(feature)
+                    && (feature != Feature.TIER || tier)
+                    && features.stream().allMatch(feature::combinesWith)
+                    && random.nextBoolean()) {
+                features.add(feature);
+            }
+        }
         List<ConsumerKind> consumers = Plan.shuffled(List.of(ConsumerKind.values()), random);
+        consumers.removeIf(consumer -> !features.stream().allMatch(consumer::supports));
         return new WorkloadPlan(
                 name,
                 1 + random.nextInt(2),

@@ -37,6 +37,7 @@ public final class Site implements AutoCloseable {
     private static final AtomicInteger NAMES = new AtomicInteger();
 
     private final Broker raftMq;
+    private final String nameServers;
     private final RaftMqClient nativeClient;
     private final DefaultMQProducer producer = new DefaultMQProducer("producers");
     private final List<String> brokers;
@@ -50,7 +51,12 @@ public final class Site implements AutoCloseable {
 
     /** @param raftMq null for a running {@link RealRocketMq} */
     public Site(Broker raftMq) throws Exception {
+        this(raftMq, raftMq == null ? RealRocketMq.NAME_SERVER : raftMq.nameServers());
+    }
+
+    public Site(Broker raftMq, String nameServers) throws Exception {
         this.raftMq = raftMq;
+        this.nameServers = nameServers;
         nativeClient = isRaftMq() ? RaftMqClient.connect(raftMq.bootstrap()) : null;
         ClientSettings.configure(producer, nameServers());
         producer.start();
@@ -74,7 +80,7 @@ public final class Site implements AutoCloseable {
     }
 
     public String nameServers() {
-        return isRaftMq() ? raftMq.nameServers() : RealRocketMq.NAME_SERVER;
+        return nameServers;
     }
 
     public String grpcEndpoints() {
