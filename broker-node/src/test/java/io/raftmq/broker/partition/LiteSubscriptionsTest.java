@@ -16,6 +16,7 @@ import io.raftmq.broker.partition.result.Received;
 import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.KeyHash;
+import io.raftmq.client.wire.proto.ChangeInvisibleRequest;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
@@ -27,6 +28,7 @@ import io.raftmq.store.Tombstone;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -287,6 +289,52 @@ class LiteSubscriptionsTest {
         assertThat(p.state.seeks).isEqualTo(seeks);
         apply(sync("two", ADD, "s3"));
         assertThat(drain("two")).containsExactly(3L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void suspendedLiteTopicsHoldUpNoOthers(boolean wildcard) {
+        p = new TestPartition(new PartitionLimits(1 << 20, 32 << 20, 4_096, 10, 86_400_000, 10, 8, 20));
+        ReceiveRequest request =
+                p.receiveRequest(1).setMember("one").setLite(!wildcard).build();
+        Supplier<LeasedRun> next = () ->
+                p.committed(p.leader.decideReceive(request, p.now)).leases().get(0);
+        List<Long> leases = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            send("s" + i, "s" + i);
+            if (!wildcard) {
+                apply(sync("one", ADD, "s" + i));
+            }
+            leases.add(next.get().leaseId());
+            suspend(2 * i, leases.get(i), 60_000);
+        }
+        assertThat(offsets(p.committed(p.leader.decideReceive(request, p.now)))).isEmpty();
+        p.reload();
+        p.leaderChange();
+
+        assertThat(p.ack(0, 1, leases.get(0))).isZero();
+        suspend(2, leases.get(1), 0);
+        List<Long> offsets = new ArrayList<>(List.of(0L));
+        while (offsets.size() < 60) {
+            p.now += offsets.size() == 4 ? 60_000 : 0;
+            LeasedRun run = next.get();
+            assertThat(run.attempt()).isOne();
+            assertThat(p.ack(run.firstOffset(), 1, run.leaseId())).isZero();
+            offsets.add(run.firstOffset());
+        }
+        for (long first = 0; first < 60; first += 2) {
+            assertThat(offsets).containsSubsequence(first, first + 1);
+        }
+    }
+
+    private void suspend(int offset, long lease, int ms) {
+        ChangeInvisibleRequest request = ChangeInvisibleRequest.newBuilder()
+                .setGroup(GROUP)
+                .addRuns(TestPartition.run(offset, 1, lease))
+                .setSuspend(true)
+                .setInvisibleMs(ms)
+                .build();
+        assertThat(p.committed(p.leader.decideChangeInvisible(request, p.now))).containsExactly(0);
     }
 
     @Test

@@ -55,8 +55,10 @@ final class SpillDecider {
         if (new TableRoom(group, pipeline.limits()).isBelow(50) || !isAllowed()) {
             return;
         }
-        // In a lite group even a message that never failed may wait long, for a subscriber.
-        List<Run> retries = group.isLite() ? table.residentWaiting() : table.residentRetries();
+        // In a lite topic even a message that never failed may wait long: for a subscriber, or while it is suspended.
+        boolean lite = pipeline.view().head.indexesLite();
+        List<Run> retries =
+                table.residentWaiting(run -> run.isFailed() || (lite && (group.isLite() || run.deadlineMs() > time)));
         tails.spillBehind(group, retries, time);
         List<OffsetRange> ranges = retries.stream()
                 .filter(run -> run.lane() == 0 || group.lanes().fits(run.lane(), MAX_LANE_RUNS, MAX_LANE_MESSAGES))

@@ -137,7 +137,7 @@ final class LeaseReplay {
     void spill(Spill record, Changes changes) {
         ConsumerGroup group = find(record.group());
         if (group != null) {
-            group.spill(absolute(record.ranges(), group), changes);
+            group.spill(absolute(record.ranges(), group), state.head.indexesLite(), changes);
         }
     }
 

@@ -413,9 +413,9 @@ public final class ConsumerGroup {
     }
 
     /** The waiting retries in the ranges leave memory, with their lanes. */
-    public void spill(List<OffsetRange> ranges, GroupChanges changes) {
+    public void spill(List<OffsetRange> ranges, boolean unfailedToo, GroupChanges changes) {
         OutstandingChange change = change(changes);
-        ranges.forEach(range -> table.spill(range.first(), range.end(), isLite(), change));
+        ranges.forEach(range -> table.spill(range.first(), range.end(), unfailedToo, change));
         change.settle(0);
     }
 

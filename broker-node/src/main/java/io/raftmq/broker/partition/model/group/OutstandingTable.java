@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,13 +93,8 @@ public final class OutstandingTable {
     }
 
     /** The resident runs that are neither leased nor parked. */
-    public List<Run> residentWaiting() {
-        return List.copyOf(waiting);
-    }
-
-    /** The resident runs that have failed and wait for their next attempt. */
-    public List<Run> residentRetries() {
-        return waiting.stream().filter(Run::isFailed).toList();
+    public List<Run> residentWaiting(Predicate<Run> wanted) {
+        return waiting.stream().filter(wanted).toList();
     }
 
     @Nullable
