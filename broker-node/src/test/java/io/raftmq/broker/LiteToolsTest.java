@@ -2,6 +2,7 @@ package io.raftmq.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.tool.dump.DumpCommand;
@@ -26,6 +27,7 @@ import io.raftmq.client.wire.proto.SubscribeResponse;
 import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.client.wire.proto.SyncLiteRequest;
 import io.raftmq.client.wire.proto.UnsubscribeRequest;
+import io.raftmq.simulation.Simulation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -99,6 +102,32 @@ class LiteToolsTest {
         assertThat(consume()).isEqualTo(4);
         assertThat(Stream.of("chat-18", "chat-19"))
                 .allMatch(name -> admin().describeLiteTopic(GROUP, name).lag() == 1);
+    }
+
+    @Test
+    @Timeout(600)
+    void aGroupWithoutConsumersLagsInAllLiteTopics() throws Exception {
+        assumeTrue(Simulation.isActive());
+        // Without subscriptions to remove, no log entry makes the statistics read the partition again.
+        SyncLiteRequest leave = SyncLiteRequest.newBuilder()
+                .setGroup(GROUP)
+                .setTopicUid(uid)
+                .setMember("web-1")
+                .setSubscriptionVersion(join(GROUP))
+                .setAction(SyncLiteRequest.Action.REMOVE_ALL)
+                .build();
+        assertThat(single.ask(ApiKey.SYNC_LITE, leave).failed()).isFalse();
+        awaitLag(GROUP, 0);
+
+        Thread.sleep(270_000);
+
+        RestClient api = new RestClient(single.node.httpPort());
+        Nodes.await("the lag and its age", () -> {
+            var backlog = api.call(null, "GET /groups/web/lag", "").json();
+            return backlog.path("lag").asLong() == 3
+                    && backlog.path("ageSeconds").asDouble() > 180;
+        });
+        assertThat(admin().groupProgress(GROUP, "chat").get(0).lag()).isEqualTo(3);
     }
 
     @Test

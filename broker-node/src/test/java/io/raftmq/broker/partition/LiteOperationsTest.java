@@ -70,6 +70,37 @@ class LiteOperationsTest {
         assertThat(groups().lite().finished(GROUP)).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withoutConsumersEveryLiteTopicCountsAsLagAndAsLost(boolean crashed) {
+        sync(ADD, "a");
+        send("a");
+        drain();
+        sweepAfter(0);
+        if (!crashed) {
+            sync(REMOVE, "a");
+        }
+        sweepAfter(179_999);
+        send("a", "b");
+        assertThat(groups().lags()).containsEntry(GROUP, crashed ? 1L : 0L);
+
+        sweepAfter(1);
+
+        assertThat(groups().lags()).containsEntry(GROUP, 2L);
+        assertThat(groups().backlog(GROUP, p.now)).isEqualTo(new GroupBacklog(1, 2, 0, 0, LaneCounts.NONE, 0, 0, 0));
+        assertThat(groups().lag(GROUP)).as("for the backlog limit").isZero();
+        p.now += 2_000;
+        send("c");
+        assertThat(p.committed(p.leader.decideTrim(new Retention(1_000, -1, 0), p.now))
+                        .skipped())
+                .isEqualTo(Map.of(GROUP, 2L));
+
+        receive();
+        assertThat(groups().lags()).containsEntry(GROUP, 0L);
+        sweepAfter(179_999);
+        assertThat(groups().lags()).containsEntry(GROUP, 0L);
+    }
+
     @Test
     void aNewLeaderCountsTheSubscriptionsInSteps() {
         sync(ADD, names(0, 1_500));
@@ -271,6 +302,12 @@ class LiteOperationsTest {
 
     private void send(String... names) {
         p.committed(p.leader.decideProduce(LiteRequests.batch(names), p.now));
+    }
+
+    private void sweepAfter(long ms) {
+        p.now += ms;
+        p.leader.lite().sweep(p.now);
+        p.commitAll();
     }
 
     private void sendToA(int count) {

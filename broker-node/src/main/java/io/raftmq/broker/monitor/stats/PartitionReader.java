@@ -240,6 +240,8 @@ final class PartitionReader {
                 LiteStandings lite = machine.groups().lite();
                 long finished = lite.contains(name) ? lite.finished(name) : machine.endOffset() - backlog.lag();
                 positions.put(name, new PartitionSample.Position(finished, resets));
+                // A lite group's lag changes when its last consumer falls silent, or its first returns.
+                changesUnlogged |= finished < machine.endOffset() && lite.contains(name);
             }
         }
 

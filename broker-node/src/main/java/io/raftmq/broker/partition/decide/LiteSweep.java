@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.model.deadletter.DeadReason;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.lite.LiteSubscription;
+import io.raftmq.broker.partition.state.LiteReady;
 import io.raftmq.broker.partition.state.LiteSubscriptions;
 import io.raftmq.broker.partition.state.PartitionState;
 import java.util.HashMap;
@@ -27,15 +28,22 @@ final class LiteSweep {
 
         String afterMember = "";
         long fromOffset;
+        long anyHeardMs;
+
+        Progress(long time) {
+            anyHeardMs = time;
+        }
     }
 
     private final Pipeline pipeline;
+    private final LiteOpener opener;
     private final DeadLetterDecider deadLetters;
     /** An entry ends with its group, or with the leader's view. */
     private final Map<ConsumerGroup, Progress> groups = new WeakHashMap<>();
 
-    LiteSweep(Pipeline pipeline, DeadLetterDecider deadLetters) {
+    LiteSweep(Pipeline pipeline, LiteOpener opener, DeadLetterDecider deadLetters) {
         this.pipeline = pipeline;
+        this.opener = opener;
         this.deadLetters = deadLetters;
     }
 
@@ -43,6 +51,10 @@ final class LiteSweep {
         Progress progress = groups.get(group);
         if (progress != null) {
             progress.heardMs.replace(member, time);
+            if (time - progress.anyHeardMs >= SILENT_MS) {
+                setUnattended(group, false);
+            }
+            progress.anyHeardMs = time;
         }
     }
 
@@ -51,10 +63,18 @@ final class LiteSweep {
         for (ConsumerGroup known : view.groups.all()) {
             if (known.isLite() && pipeline.refused() == null) {
                 ConsumerGroup group = Objects.requireNonNull(view.groups.find(known.number(), view.head.logStart()));
-                Progress progress = groups.computeIfAbsent(group, absent -> new Progress());
+                Progress progress = groups.computeIfAbsent(group, absent -> new Progress(time));
+                setUnattended(group, time - progress.anyHeardMs >= SILENT_MS);
                 removeSilent(group.number(), progress, time);
                 buryAbandoned(group, progress, time);
             }
+        }
+    }
+
+    private void setUnattended(ConsumerGroup group, boolean unattended) {
+        LiteReady ready = opener.ready(group);
+        if (ready != null) {
+            ready.setUnattended(unattended);
         }
     }
 

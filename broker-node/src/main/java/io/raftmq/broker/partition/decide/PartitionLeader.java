@@ -152,7 +152,7 @@ public final class PartitionLeader {
         adoption = new AdoptionDecider(pipeline, applied, opener, deadLetters, failures, places, stories);
         ExpiryDecider expiry = new ExpiryDecider(pipeline, deadLetters, failures);
         LiteOpener liteOpener = new LiteOpener(pipeline, applied, queue, opener);
-        LiteSweep liteSweep = new LiteSweep(pipeline, deadLetters);
+        LiteSweep liteSweep = new LiteSweep(pipeline, liteOpener, deadLetters);
         lite = new LiteDecider(pipeline, applied, queue, liteOpener, liteSweep);
         liteReceive = new LiteReceiveDecider(pipeline, queue, liteOpener, liteSweep, places, failures, expiry);
         receive = new ReceiveDecider(

@@ -158,8 +158,11 @@ public final class GroupStandings {
         return lags;
     }
 
-    /** One group's entry in {@link #lags}; -1 if it has not started here. */
+    /** One group's entry in {@link #lags}; -1 if it has not started here. Lite topics without a subscriber never count. */
     public long lag(String name) {
+        if (lite().contains(name)) {
+            return lite().subscribedLag(name);
+        }
         DormantGroup dormant = state.groups.dormant().find(name);
         if (dormant != null) {
             return dormant.position() < 0 ? -1 : lag(name, dormant.position(), dormant.outstanding());

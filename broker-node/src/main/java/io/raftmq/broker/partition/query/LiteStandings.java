@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where lite groups stand. Their lag counts only lite topics that have a subscriber, so that an abandoned session raises no alert.
- * Whatever decides about deleting counts all lite topics. Reads the applied state.
+ * Once a group has no consumers it counts all, as does whatever decides about deleting. Reads the applied state.
  */
 public final class LiteStandings {
     /** Counting on one side of an offset is too slow for a partition's loop above both limits. */
@@ -98,10 +98,10 @@ public final class LiteStandings {
     }
 
     /** What each lite group has not reached in [from, to); groups with nothing are left out. It visits every message there. */
-    public Map<String, Long> unreached(long from, long to, boolean subscribedOnly) {
+    public Map<String, Long> unreached(long from, long to, boolean lagOnly) {
         Map<String, Long> counts = new TreeMap<>();
         groups().forEach(group -> lite.index.forEachRun(from, to, run -> {
-            if (!subscribedOnly || hasSubscriber(group, run.lane())) {
+            if (!lagOnly || lite.ready(group).isUnattended() || hasSubscriber(group, run.lane())) {
                 counts.merge(
                         group.name(), run.overlap(Math.max(from, lite.position(group, run.lane())), to), Long::sum);
             }
@@ -119,6 +119,12 @@ public final class LiteStandings {
     }
 
     long lag(String name) {
+        return lite.ready(Objects.requireNonNull(find(name))).isUnattended()
+                ? state.head.endOffset() - finished(name)
+                : subscribedLag(name);
+    }
+
+    long subscribedLag(String name) {
         LiteReady ready = ready(Objects.requireNonNull(find(name)));
         return ready.unreached() + ready.outstanding();
     }
@@ -126,6 +132,9 @@ public final class LiteStandings {
     /** The offset is the one from which clients and tools compute the right lag. */
     GroupBacklog backlog(ConsumerGroup group, long nowMs) {
         LiteReady ready = ready(group);
+        if (ready.isUnattended()) {
+            return unattendedBacklog(group, nowMs);
+        }
         long end = state.head.endOffset();
         long oldest = end;
         long oldestReady = end;
@@ -156,6 +165,20 @@ public final class LiteStandings {
                 group.deadLetters().held(),
                 oldest,
                 oldestReady);
+    }
+
+    /** Its oldest offsets are lower bounds. */
+    private GroupBacklog unattendedBacklog(ConsumerGroup group, long nowMs) {
+        GroupBacklog all = new GroupStandings(state).backlog(group, nowMs);
+        return new GroupBacklog(
+                finished(group.name()) + group.outstanding().messages(),
+                all.lag(),
+                all.inFlight(),
+                all.retrying(),
+                all.lanes(),
+                all.deadLetters(),
+                finishedBelow(group.name()),
+                reachedBelow(group));
     }
 
     private static long leasedFrom(@Nullable Run head, ConsumerGroup group) {

@@ -46,6 +46,7 @@ public final class LiteReady {
     private long turns;
     private long unreached;
     private long outstanding;
+    private boolean unattended;
 
     LiteReady(LiteState state, PartitionHead head, ConsumerGroup group) {
         this.state = state;
@@ -78,6 +79,15 @@ public final class LiteReady {
     /** The lowest unfinished offset, or -1. It visits every lane. */
     public long oldest() {
         return lanes.values().stream().mapToLong(Lane::oldest).min().orElse(-1);
+    }
+
+    /** Whether the leader has heard from no member for as long as subscriptions last. Replay does not read it. */
+    public boolean isUnattended() {
+        return unattended;
+    }
+
+    public void setUnattended(boolean value) {
+        unattended = value;
     }
 
     public Collection<Lane> lanes() {
