@@ -269,6 +269,34 @@ class LiteProtocolTest {
     }
 
     @Test
+    void aClassicSendIsRefusedWhileAGroupIsBoundToAFormerParent() throws Exception {
+        RemotingRequests classic = new RemotingRequests(
+                name, name, name, gateway.image().topic(name).orElseThrow().uid());
+        var properties = RemotingSamples.properties(LiteTopics.PROPERTY, "a");
+        gateway.admin().setLiteTopics(name, false);
+        Nodes.await(
+                "the change",
+                () -> !gateway.image()
+                        .topic(name)
+                        .orElseThrow()
+                        .config()
+                        .attributes()
+                        .isLite());
+        try (RemotingProbe remoting = new RemotingProbe(gateway.node.rocketMq().brokerAddress(), "app")) {
+            assertThat(remoting.ask(classic.of(10, "properties", properties)).remark())
+                    .contains("topic alter " + name + " --lite");
+            assertThat(remoting.ask(classic.of(10)).code()).isZero();
+
+            alter(LiteGroupSettings.boundTo(name).withWildcard(true));
+            Nodes.await(
+                    "the wildcard",
+                    () -> gateway.image().settingsOf(name).attributes().lite().wildcard());
+            assertThat(remoting.ask(classic.of(10, "properties", properties)).code())
+                    .isZero();
+        }
+    }
+
+    @Test
     void namesAreWithinTheClientsNamespace() throws Exception {
         send("a", "outside");
         create("prod%" + name);

@@ -52,6 +52,7 @@ public final class IgnoredProperties {
             case TAG -> message.tag() == null && !value.isBlank();
             case KEYS -> message.keys().isEmpty() && !value.isBlank();
             case MESSAGE_GROUP -> message.messageGroup() == null && !value.isEmpty();
+            case LITE_TOPIC -> !value.isEmpty() && !value.equals(message.messageGroup());
             case PRIORITY -> message.priority() == 0 && number(value) > 0;
             case DELAY_LEVEL ->
                 message.delayLevel() == 0 && BatchKind.of(message) != BatchKind.TIMED && number(value) > 0;
@@ -69,6 +70,8 @@ public final class IgnoredProperties {
     private static String why(RocketMqProperty row, MessageRecord message) {
         return switch (row) {
             case LIGHT_QUEUES -> "there are no light message queues, so only the topic gets the message";
+            case LITE_TOPIC ->
+                "no subscriber gets the message unless its topic has lite topics; see raftmq topic alter --lite";
             case CLOUD_TIMER -> "as in Apache RocketMQ, use a delay level or a timer instead";
             case DELAY_LEVEL, TIMER_DELAY, TIMER_DUE ->
                 BatchKind.of(message) == BatchKind.HALF

@@ -1,9 +1,13 @@
 package io.raftmq.broker.gateway.remoting.send;
 
+import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.gateway.common.Send;
 import io.raftmq.broker.gateway.remoting.codec.MessageFields;
+import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.KeyedPartition;
 import io.raftmq.client.wire.LiteTopics;
+import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.Map;
 
@@ -18,12 +22,33 @@ final class LiteSends {
         }
     }
 
+    /** A parent may have been switched off, or deleted and created again by a send. Its subscribers would never get these messages. */
+    private static void requireUnbound(Send send, MetadataImage image) {
+        String topic = send.topic().name();
+        for (MessageRecord message : send.messages()) {
+            if (message.properties().containsKey(LiteTopics.PROPERTY)) {
+                if (image.groupSettings().values().stream()
+                        .map(group -> group.attributes().lite())
+                        .anyMatch(lite -> lite.isSelective() && lite.topic().equals(topic))) {
+                    throw new CallFailedException(
+                            ErrorCode.INVALID_ARGUMENT,
+                            "a lite group is bound to topic " + topic
+                                    + ", which has no lite topics; enable them with raftmq topic alter " + topic
+                                    + " --lite");
+                }
+                return;
+            }
+        }
+    }
+
     /** Moves a send from the queue that the producer chose to that of its lite topic. */
-    static Send route(Send send) {
+    static Send route(Send send, MetadataImage image) {
         Topic topic = send.topic();
-        String name = topic.config().attributes().isLite() && !send.messages().isEmpty()
-                ? send.messages().get(0).messageGroup()
-                : null;
+        if (!topic.config().attributes().isLite()) {
+            requireUnbound(send, image);
+            return send;
+        }
+        String name = send.messages().isEmpty() ? null : send.messages().get(0).messageGroup();
         return name == null
                 ? send
                 : new Send(

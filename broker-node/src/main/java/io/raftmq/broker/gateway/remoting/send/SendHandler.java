@@ -124,13 +124,15 @@ final class SendHandler implements CommandHandler {
         int partition = anyQueue ? ThreadLocalRandom.current().nextInt(topic.writeQueues()) : header.queueId();
         TransactionTerms terms = HalfMessages.terms(
                 header, () -> context.node().defaults().firstCheck(settings), settings.checkInterval());
-        Send sent = LiteSends.route(new Send(
-                topic,
-                partition,
-                records(exchange, header, topic, body, terms != null),
-                terms,
-                exchange.user(),
-                exchange.connection().clientId()));
+        Send sent = LiteSends.route(
+                new Send(
+                        topic,
+                        partition,
+                        records(exchange, header, topic, body, terms != null),
+                        terms,
+                        exchange.user(),
+                        exchange.connection().clientId()),
+                exchange.image());
         IgnoredProperties.report(
                 context.node(),
                 "rocketmq",
