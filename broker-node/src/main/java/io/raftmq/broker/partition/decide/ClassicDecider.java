@@ -41,6 +41,7 @@ public final class ClassicDecider {
     private final QueueLocks locks;
     private final FormerOwners formerOwners;
     private final FirstPulls firstPulls;
+    private final PassedOffsets passed;
 
     /** The groups whose filters read side by side. */
     private final Map<String, FilterPositions> splits = new HashMap<>();
@@ -73,6 +74,7 @@ public final class ClassicDecider {
         this.locks = new QueueLocks(pipeline, applied);
         this.formerOwners = new FormerOwners(pipeline, applied);
         this.firstPulls = new FirstPulls(pipeline, applied, reads, lost);
+        this.passed = new PassedOffsets(pipeline.limits().maxGroups());
     }
 
     /**
@@ -429,6 +431,9 @@ public final class ClassicDecider {
                 && pulled.size() > MAX_PULLED) {
             pulled.remove(pulled.keySet().iterator().next());
         }
+        if (refused == null && (pull.hasDeliveredTo() || passed.has(name)) && offset <= applied.head.endOffset()) {
+            passed.pulled(name, pull, split, offset, filter -> committed(name, queue, filter));
+        }
         if (refused == null && queue.marks().movedFrom() > 0 && offset <= applied.head.endOffset()) {
             stale.pulled(name, pull, offset);
             if (!split
@@ -442,6 +447,20 @@ public final class ClassicDecider {
             }
         }
         return refused;
+    }
+
+    /** See {@link PassedOffsets}; 0 if it is unknown. */
+    public long passedOffset(String group) {
+        if (!passed.has(group)) {
+            return 0;
+        }
+        ClassicQueue queue = of(applied.groups.find(group, applied.head.logStart()));
+        return queue.resetPending() ? 0 : passed.of(group, filter -> committed(group, queue, filter));
+    }
+
+    private long committed(String group, ClassicQueue queue, long filter) {
+        FilterPositions split = filter == PassedOffsets.WHOLE_QUEUE ? null : splits.get(group);
+        return Math.max(0, split == null ? queue.offset() : split.of(filter));
     }
 
     /** Messages between the committed offset and this one are in flight. 0 if it is unknown. */

@@ -9,6 +9,7 @@ import io.raftmq.client.wire.proto.GroupLag;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.PartitionLags;
 import io.raftmq.meta.model.BacklogLimit;
+import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
 import java.util.List;
@@ -32,6 +33,10 @@ final class CountedLags {
                 lags.put(group, lag);
             } else if (before != null && LagRule.of(image, topic.uid(), group).countsUnstarted()) {
                 lags.put(group, sinceSubscription(group, machine, before));
+            }
+            long passed = leader.leader().classic().passedOffset(group);
+            if (passed > 0 && image.group(group).filter(ConsumerGroup::classic).isPresent()) {
+                lags.computeIfPresent(group, (name, all) -> Math.min(all, machine.endOffset() - passed));
             }
         }
         return lags.entrySet().stream()

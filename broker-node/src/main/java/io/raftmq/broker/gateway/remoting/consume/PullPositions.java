@@ -53,7 +53,8 @@ final class PullPositions {
         }
     }
 
-    private record Position(long topicUid, long next, long min, long max, Step step) {}
+    /** @param deliveredTo the offset after the last message of these consecutive pulls; 0 if they had none */
+    private record Position(long topicUid, long next, long min, long max, Step step, long deliveredTo) {}
 
     PullPositions(
             GatewayContext context,
@@ -108,7 +109,7 @@ final class PullPositions {
             boolean resumes =
                     pull.offset() > 0 && pull.isBroadcast() && positions.get(pull.connection(), new Key(pull)) == null;
             long uid = resumes ? closed.take(new Place(new Key(pull), pull.offset()), topic.uid()) : topic.uid();
-            note(pull, new Position(uid, pull.offset(), 0, 0, Step.REQUESTED));
+            note(pull, new Position(uid, pull.offset(), 0, 0, Step.REQUESTED, 0));
             return uid == topic.uid();
         }
         return last.topicUid() == topic.uid();
@@ -128,6 +129,9 @@ final class PullPositions {
                 .setClientId(reader(pull));
         filters(pull).ifPresent(classic::setFilters);
         unmatchedFrom.ifPresent(classic::setUnmatchedFrom);
+        if (classic.getLite() && pull.exchange().image().hasBacklogLimit(topic.uid())) {
+            classic.setDeliveredTo(deliveredTo(pull));
+        }
         return ReadFence.newBuilder().setGroup(pull.group()).setClassic(classic).build();
     }
 
@@ -172,13 +176,20 @@ final class PullPositions {
         } else if (!pull.isPush()) {
             served.put(pull.connection(), new Key(pull), true);
         }
-        note(pull, new Position(topicUid, fetched.nextOffset(), fetched.minOffset(), fetched.maxOffset(), step));
+        List<Fetched.Encoded> messages = fetched.messages();
+        long deliveredTo = messages.isEmpty()
+                ? Math.min(deliveredTo(pull), fetched.nextOffset())
+                : messages.get(messages.size() - 1).offset() + 1;
+        note(
+                pull,
+                new Position(
+                        topicUid, fetched.nextOffset(), fetched.minOffset(), fetched.maxOffset(), step, deliveredTo));
         return pull.response(code, fetched, pullFrom(pull, topicUid));
     }
 
     /** Has the client send the same pull again. */
     Command repeat(Pull pull, long topicUid, long min, long max) {
-        note(pull, new Position(topicUid, pull.offset(), min, max, Step.REPEATED));
+        note(pull, new Position(topicUid, pull.offset(), min, max, Step.REPEATED, deliveredTo(pull)));
         return pull.response(
                 ResponseCode.PULL_RETRY_IMMEDIATELY,
                 new Fetched(List.of(), pull.offset(), min, max),
@@ -210,7 +221,9 @@ final class PullPositions {
         if (last == null || last.step() != Step.SERVED || !pull.followsResponses()) {
             return null;
         }
-        note(pull, new Position(last.topicUid(), last.next(), last.min(), last.max(), Step.REQUESTED));
+        note(
+                pull,
+                new Position(last.topicUid(), last.next(), last.min(), last.max(), Step.REQUESTED, last.deliveredTo()));
         return pull.response(
                 ResponseCode.PULL_RETRY_IMMEDIATELY, new Fetched(List.of(), last.next(), last.min(), last.max()), 0);
     }
@@ -301,6 +314,11 @@ final class PullPositions {
     private @Nullable Position last(Pull pull) {
         Position last = positions.get(pull.connection(), new Key(pull));
         return last != null && last.next() == pull.offset() ? last : null;
+    }
+
+    private long deliveredTo(Pull pull) {
+        Position last = last(pull);
+        return last == null ? 0 : last.deliveredTo();
     }
 
     private void note(Pull pull, Position position) {

@@ -41,7 +41,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -240,6 +242,33 @@ class BacklogLimitTest {
     }
 
     @Test
+    void aLitePullConsumerLagsByWhatItHasNotCommittedButNotByWhatItsFilterDrops() throws Exception {
+        create(1);
+        var consumer = new DefaultLitePullConsumer(group);
+        ClientSettings.configure(consumer, site.nameServers());
+        consumer.setAutoCommit(false);
+        consumer.setPersistConsumerOffsetInterval(500);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.subscribe(topic, "wanted");
+        consumer.start();
+        try {
+            producer.send(message().build());
+            await("the first message", () -> !consumer.poll(100).isEmpty());
+            await(
+                    "a refusal behind uncommitted messages",
+                    () -> post("{\"body\":\"order\",\"tag\":\"wanted\"}").statusCode() == 429);
+            long wanted = stored();
+            await("more dropped messages than the limit", () -> {
+                consumer.poll(10);
+                consumer.commit();
+                return post().statusCode() < 300 && stored() > wanted + 3 * LIMIT;
+            });
+        } finally {
+            consumer.shutdown();
+        }
+    }
+
+    @Test
     void aPullGroupCountsByItsCommitsAndIsNamedWithoutItsNamespace() throws Exception {
         topic = "prod%audit";
         create(1);
@@ -394,8 +423,12 @@ class BacklogLimitTest {
     }
 
     private HttpResponse<String> post() throws Exception {
+        return post("{\"body\":\"order\"}");
+    }
+
+    private HttpResponse<String> post(String json) throws Exception {
         return send(request("/api/v1/topics/" + topic.replace("%", "%25") + "/messages")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"body\":\"order\"}")));
+                .POST(HttpRequest.BodyPublishers.ofString(json)));
     }
 
     private static HttpRequest.Builder request(String path) {
