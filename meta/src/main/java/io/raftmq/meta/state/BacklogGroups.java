@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -34,12 +33,9 @@ final class BacklogGroups {
         }
         members.uses()
                 .forEach((name, use) -> image.group(name).ifPresent(group -> {
-                    // Classic pull consumers report no subscriptions; their commits add the topics.
-                    boolean liveClassic = group.classic() && members.groups().contains(name);
                     for (String topic : group.subscriptions().keySet()) {
                         if (topics.containsKey(topic)) {
-                            (liveClassic ? OptionalLong.of(now) : use.lastUse(topic))
-                                    .ifPresent(at -> seenIn(topic).merge(name, at, Math::max));
+                            use.lastUse(topic).ifPresent(at -> seenIn(topic).merge(name, at, Math::max));
                         }
                     }
                 }));
@@ -57,6 +53,11 @@ final class BacklogGroups {
             }
         }
         return records;
+    }
+
+    /** A classic pull consumer need not announce its topics, so its commits show which ones it still reads. */
+    void committed(String group, String topic, long now) {
+        seenIn(topic).put(group, now);
     }
 
     private Map<String, Long> seenIn(String topic) {

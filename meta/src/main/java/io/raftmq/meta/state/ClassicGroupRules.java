@@ -78,6 +78,9 @@ final class ClassicGroupRules {
         }
         if (request.hasMembers()) {
             memory.members().reported(name, members.getIdsList(), members.getConflictsList(), group.version(), now);
+        } else if (memory.members().groups().contains(name)) {
+            request.getSubscriptionsList()
+                    .forEach(each -> memory.backlogGroups().committed(name, each.getTopic(), now));
         }
         return group.equals(known)
                 ? Decision.unchanged(response)

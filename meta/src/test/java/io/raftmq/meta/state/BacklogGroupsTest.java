@@ -80,15 +80,22 @@ class BacklogGroupsTest {
     void classicPullConsumersCountAndBroadcastingOnesDoNot() {
         limit("orders", 10);
         for (String group : List.of("pulling", "broadcasting")) {
-            RegisterClassicGroupRequest.Builder request =
-                    RegisterClassicGroupRequest.newBuilder().setGroup(group);
-            request.addSubscriptionsBuilder().setTopic("orders");
-            request.getMembersBuilder().addIds("client").setBroadcast(group.equals("broadcasting"));
-            world.ask(ApiKey.REGISTER_CLASSIC_GROUP, request.build());
+            pull(group, "orders");
         }
         assertThat(countedAfter(0)).containsExactly("pulling");
         assertThat(countedAfter(9)).containsExactly("pulling");
         assertThat(countedAfter(1)).isEmpty();
+    }
+
+    @Test
+    void aClassicPullGroupThatHasMovedToAnotherTopicStopsCounting() {
+        limit("orders", 10);
+        for (int minute = 0; minute <= 10; minute++) {
+            world.now += 60_000;
+            pull("moved", minute == 0 ? "orders" : "refunds");
+            pull("staying", "orders");
+            assertThat(countedAfter(0)).isEqualTo(minute < 10 ? List.of("moved", "staying") : List.of("staying"));
+        }
     }
 
     @Test
@@ -124,6 +131,16 @@ class BacklogGroupsTest {
                         .setName(topic)
                         .setChange(TopicSettingsChange.newBuilder().setBacklogLimit(messages))
                         .build());
+    }
+
+    /** Reports a member that announces no filter, and then its commit. */
+    private void pull(String group, String topic) {
+        RegisterClassicGroupRequest.Builder request =
+                RegisterClassicGroupRequest.newBuilder().setGroup(group);
+        request.addSubscriptionsBuilder().setTopic(topic);
+        request.getMembersBuilder().addIds("client").setBroadcast(group.equals("broadcasting"));
+        world.ask(ApiKey.REGISTER_CLASSIC_GROUP, request.build());
+        world.ask(ApiKey.REGISTER_CLASSIC_GROUP, request.clearMembers().build());
     }
 
     private void join(String group, String topic) {

@@ -217,7 +217,7 @@ final class CommitHandlers {
                         var unused = unstored.store(group, topic.uid(), commit.getPartition());
                     }
                     if (action != ClassicAction.CLASSIC_ADVANCE) {
-                        reporter.committed(group, topic.name());
+                        reporter.committed(group, topic);
                     }
                     return queue.getOffset();
                 });

@@ -19,7 +19,9 @@ import io.raftmq.client.wire.proto.ClassicMembers;
 import io.raftmq.client.wire.proto.ClassicSubscription;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.RegisterClassicGroupResponse;
+import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.SubscriptionSets;
+import io.raftmq.meta.model.Topic;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,6 +49,7 @@ import org.slf4j.LoggerFactory;
 final class GroupReporter {
     private static final Logger LOG = LoggerFactory.getLogger(GroupReporter.class);
     private static final Duration TICK = Duration.ofSeconds(1);
+    private static final Duration REPORT_COMMITS_EVERY = Duration.ofSeconds(10);
     private static final int COALESCE_MS = 20;
     /** A report that still has the canary, and arrives later, would have it awaited as after a crash. */
     private static final int RETIRE_AFTER_MS = 200;
@@ -65,6 +68,7 @@ final class GroupReporter {
     private final EventLoop loop;
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private final Set<List<String>> adding = ConcurrentHashMap.newKeySet();
+    private final Set<List<String>> reportedCommits = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
 
     private final Set<String> due = new LinkedHashSet<>();
@@ -84,6 +88,7 @@ final class GroupReporter {
         this.subscriptions = subscriptions;
         this.loop = context.node().loops().next();
         context.every(TICK, loop, this::tick);
+        context.every(REPORT_COMMITS_EVERY, loop, reportedCommits::clear);
     }
 
     void membersChanged(String group) {
@@ -93,19 +98,23 @@ final class GroupReporter {
         }
     }
 
-    /** Pull consumers need not subscribe, so a commit adds its topic to the group. After a failure the next commit tries again. */
-    void committed(String group, String topic) {
-        boolean known = context.node()
-                .api()
-                .image()
-                .group(group)
-                .filter(registered -> registered.subscriptions().containsKey(topic))
-                .isPresent();
-        List<String> key = List.of(group, topic);
-        if (!known && adding.size() < MAX_TOPICS && adding.add(key)) {
+    /**
+     * Pull consumers need not subscribe, so a commit adds its topic to the group. After a failure the next commit tries again. With a
+     * backlog limit this is repeated, so that the group counts for as long as it reads the topic.
+     */
+    void committed(String group, Topic topic) {
+        ConsumerGroup known = context.node().api().image().groups().get(group);
+        List<String> key = List.of(group, topic.name());
+        boolean needed = known == null
+                || !known.subscriptions().containsKey(topic.name())
+                || (topic.backlogLimit().isOn()
+                        && known.classic()
+                        && !context.clients().members(group).isEmpty()
+                        && reportedCommits.add(key));
+        if (needed && adding.size() < MAX_TOPICS && adding.add(key)) {
             var unused = register(RegisterClassicGroupRequest.newBuilder()
                             .setGroup(group)
-                            .addSubscriptions(ClassicSubscription.newBuilder().setTopic(topic))
+                            .addSubscriptions(ClassicSubscription.newBuilder().setTopic(topic.name()))
                             .build())
                     .whenComplete((response, thrown) -> adding.remove(key));
         }

@@ -283,6 +283,28 @@ class BacklogLimitTest {
     }
 
     @Test
+    void aClassicConsumerThatAssignsItsQueuesCountsByItsCommits() throws Exception {
+        create(1);
+        producer.send(message().build());
+        var consumer = new DefaultLitePullConsumer(group);
+        ClientSettings.configure(consumer, site.nameServers());
+        consumer.setHeartbeatBrokerInterval(1_000);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.start();
+        try {
+            consumer.assign(consumer.fetchMessageQueues(topic));
+            await("the first message", () -> !consumer.poll(100).isEmpty());
+            consumer.commit();
+            await("a refusal", () -> {
+                Thread.sleep(1_000);
+                return post().body().contains("group " + group + " lags");
+            });
+        } finally {
+            consumer.shutdown();
+        }
+    }
+
+    @Test
     void aBroadcastMemberCountsByItsCommits() throws Exception {
         create(1);
         try (var unused = Library.startNative(
