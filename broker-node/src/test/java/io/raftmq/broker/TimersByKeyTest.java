@@ -90,6 +90,23 @@ final class TimersByKeyTest {
     }
 
     @Test
+    void aDumpedTimerReplacesOnlyThatOfItsOwnNamespace(@TempDir Path dir) throws Exception {
+        Path dump = Files.writeString(
+                dir.resolve("dump"), """
+                {"body": "x", "partition": 0, "deliverAt": "%s", "properties": {"raftmq.timer-key": "k", "raftmq.timer-stored": "true"}}
+                """.formatted(Instant.now().plus(HOUR)).repeat(2));
+        List<String> topics = List.of("prod%" + topic, "test%" + topic);
+        for (String name : topics) {
+            CLUSTER.createTopic(name, 2);
+            Nodes.awaitMetadataSpread(CLUSTER.running());
+            Orders.command(CLUSTER.node(1), 0, "produce " + name + " --from-json --keep-partition -f " + dump);
+        }
+        assertThat(topics)
+                .map(name -> CLUSTER.client().admin().cancelTimers(name, "k"))
+                .containsExactly(1L, 1L);
+    }
+
+    @Test
     void aReadOnlyTopicCancelsManyTimersButReplacesNone() throws Exception {
         CLUSTER.createTopic(topic, 1);
         Admin admin = CLUSTER.client().admin();

@@ -124,7 +124,9 @@ final class JsonMessages {
                 .properties()
                 .forEach(each -> message.property(each.getKey(), each.getValue().asText()));
         require(!keepPartition || object.hasNonNull("partition"), "--keep-partition needs the field 'partition'");
-        return keepPartition ? message.partition(integer(object, "partition")) : message;
+        // A timer key chooses the partition.
+        boolean keyedTimer = object.hasNonNull("deliverAt") && properties.has(Message.TIMER_KEY);
+        return keepPartition && !keyedTimer ? message.partition(integer(object, "partition")) : message;
     }
 
     private static byte[] body(JsonNode object) throws IOException {
