@@ -131,6 +131,17 @@ class RestApiTest {
     }
 
     @Test
+    void aCanaryIsSetUpAndShown() throws Exception {
+        topic("trials", 1);
+        ok("PATCH /groups/testers", "{'canaryProperty': 'ring'}");
+        Nodes.awaitMetadataSpread(List.of(cluster.node));
+        ok("POST /groups/testers/receive", "{'topic': 'trials', 'filter': 'sql: ring = 1', 'wait': '0s'}");
+        assertThat(ok("GET /groups/testers").text("/canaryProperty")).isEqualTo("ring");
+        assertThat(ok("GET /groups/testers").text("/canaries/0/filter")).isEqualTo("sql: ring = 1");
+        refused(400, "only canaries", "PATCH /groups/testers", "{'canaryProperty': 'none'}");
+    }
+
+    @Test
     void liteTopicsAreSetUpAndSentTo() throws Exception {
         topic("chats", 1);
         ok("PATCH /topics/chats", "{'lite': true}");

@@ -46,6 +46,25 @@ final class CanaryRules {
         }
     }
 
+    /** Under another property the canaries would be ordinary members, and skip the messages that wait for a stable one. */
+    static void checkChange(String name, MetadataImage image, GroupMembers members, long now) {
+        ConsumerGroup group = image.groups().get(name);
+        if (group == null || image.canaryPropertyOf(name).isEmpty()) {
+            return;
+        }
+        SubscriptionUse use = members.use(name, now);
+        for (String topic : group.subscriptions().keySet()) {
+            List<TopicFilter> live = group.sets().filtersOf(topic).stream()
+                    .map(filter -> new TopicFilter(topic, filter))
+                    .filter(each -> !use.membersWith(each).isEmpty())
+                    .toList();
+            Bounds.check(
+                    live.isEmpty() || !live.stream().allMatch(use::isCanary),
+                    "only canaries of group " + name + " read topic " + topic
+                            + ", and without their property they would skip the other messages; first start a stable member, or stop them");
+        }
+    }
+
     static void checkMember(SubscribeRequest request, MetadataImage image) {
         if (request.getMode() != GroupMode.SHARED
                 && !image.canaryPropertyOf(request.getGroup()).isEmpty()) {

@@ -69,7 +69,7 @@ public final class Decider {
         on(ApiKey.LIST_GROUPS, (request, image, m, now) -> groups.list(image));
         on(ApiKey.DESCRIBE_GROUP, groups::describe);
         GroupSettingsRules groupSettings = new GroupSettingsRules();
-        on(ApiKey.ALTER_GROUP, (request, image, m, now) -> groupSettings.alter(request, image));
+        on(ApiKey.ALTER_GROUP, groupSettings::alter);
         on(ApiKey.DELETE_GROUP, groups::delete);
 
         on(ApiKey.ALTER_CONFIG, (request, image, m, now) -> OverrideRules.alter(request, image));

@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Decides about the settings of consumer groups. They may be set before the group's first member comes. */
 final class GroupSettingsRules {
-    Decision alter(AlterGroupRequest request, MetadataImage image) {
+    Decision alter(AlterGroupRequest request, MetadataImage image, LeaderMemory memory, long nowMs) {
         String name = Bounds.name("group", request.getGroup(), image);
         for (String topic :
                 List.of(request.getChange().getPopTopic(), request.getChange().getPullTopic())) {
@@ -34,6 +34,7 @@ final class GroupSettingsRules {
         LiteGroupRules.checkChange(name, wanted.attributes(), image);
         if (!wanted.attributes().canaryProperty().equals(now.attributes().canaryProperty())) {
             CanaryRules.checkSetting(name, wanted, image);
+            CanaryRules.checkChange(name, image, memory.members(), nowMs);
         }
         if (wanted.fifo()) {
             Bounds.level("storing a group's FIFO flag", FeatureLevel.TAKEOVER, image);

@@ -3,6 +3,7 @@ package io.raftmq.meta.state;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.SubscribeRequest;
+import io.raftmq.client.wire.proto.Subscription;
 import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetaException;
@@ -78,13 +79,20 @@ final class SubscriptionChange {
         } else if (sure && ofOthers.isEmpty() && !request.getPartial() && !before.equals(wanted)) {
             consumed.clear();
         }
+        Set<String> asCanary = request.getSubscriptionsList().stream()
+                .filter(Subscription::getCanary)
+                .map(Subscription::getTopic)
+                .collect(Collectors.toSet());
         filters.forEach((topic, filter) -> {
             TopicFilter shown = new TopicFilter(topic, consumed.computeIfAbsent(topic, absent -> filter));
             if (filter.equals(UnnamedFilter.TEXT)) {
                 return;
             }
+            // Tools join with the shown filter, so a stable one goes before a canary's.
+            boolean preferred = !asCanary.contains(topic)
+                    && (use.isCanary(shown) || !sets.filtersOf(topic).contains(filter));
             if ((sure && !ofOthers.contains(shown))
-                    || !sets.filtersOf(topic).contains(filter)
+                    || preferred
                     || shown.filter().equals(UnnamedFilter.TEXT)) {
                 consumed.put(topic, filter);
             }

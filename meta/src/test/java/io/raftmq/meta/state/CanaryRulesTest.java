@@ -16,6 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class CanaryRulesTest {
+    private static final String GRAY = "sql: env = 'gray'";
+
     private World world = at(FeatureLevel.CANARIES);
 
     @Test
@@ -33,6 +35,43 @@ class CanaryRulesTest {
         set("none");
         assertThat(world.image.canaryPropertyOf("g")).isEmpty();
         assertThat(world.image.canaryPropertyOf("copy")).isEqualTo("env");
+    }
+
+    @Test
+    void thePropertyStaysWhileOnlyCanariesRun() {
+        set("env");
+        join("canary", GRAY);
+        set("env");
+        for (String other : List.of("none", "zone")) {
+            assertThatThrownBy(() -> set(other)).hasMessageContaining("only canaries");
+        }
+        join("stable", "*");
+        set("none");
+        assertThat(world.image.canaryPropertyOf("g")).isEmpty();
+    }
+
+    @Test
+    void thePropertyCanBeRemovedOnceTheCanariesHaveStopped() {
+        set("env");
+        join("canary", GRAY);
+        world.now += 60_000;
+        set("none");
+        assertThat(world.image.canaryPropertyOf("g")).isEmpty();
+    }
+
+    /** The consume command joins with it. */
+    @Test
+    void theGroupsFilterIsTheStableOne() {
+        set("env");
+        join("stable", "*");
+        join("canary", GRAY);
+        assertThat(world.image.group("g").orElseThrow().subscriptions()).containsEntry("t", "*");
+
+        world.now += 60_000;
+        join("canary", GRAY);
+        join("stable", "*");
+        join("canary", GRAY);
+        assertThat(world.image.group("g").orElseThrow().subscriptions()).containsEntry("t", "*");
     }
 
     @Test
@@ -64,6 +103,13 @@ class CanaryRulesTest {
         AlterGroupRequest.Builder request = AlterGroupRequest.newBuilder().setGroup("g");
         request.getChangeBuilder().setCanaryProperty(property);
         world.ask(ApiKey.ALTER_GROUP, request.build());
+    }
+
+    private void join(String member, String filter) {
+        SubscribeRequest.Builder request =
+                SubscribeRequest.newBuilder().setGroup("g").setMember(member).setMode(GroupMode.SHARED);
+        request.addSubscriptionsBuilder().setTopic("t").setFilter(filter).setCanary(filter.equals(GRAY));
+        world.ask(ApiKey.SUBSCRIBE, request.build());
     }
 
     private void join(GroupMode mode) {

@@ -138,17 +138,15 @@ class CanaryTest {
 
     @Test
     void theGuidesExamplePrintsItsOutput() throws Exception {
+        setProperty(); // first, so that a node that has the topic has the property too
         TestTopic invoices = TestTopic.create(clients, "invoices", 1);
         DefaultMQProducer producer = invoices.producer();
         DefaultMQPushConsumer stable = clients.pushConsumer(group, "invoices", "*");
         DefaultMQPushConsumer canary = clients.pushConsumer(group, "invoices", "*");
-        setProperty();
         stable.subscribe("invoices", "*");
         canary.subscribe("invoices", MessageSelector.bySql("env = 'gray'"));
         List<MessageExt> ofCanary = collect(canary);
-        await(
-                "the canary",
-                () -> !invoices.takenBy(canary).isEmpty() && describe().contains("canary:"));
+        await("the canary", () -> !invoices.takenBy(canary).isEmpty() && showsCanary());
         List<MessageExt> ofStable = collect(stable);
 
         Message trial = new Message("invoices", "invoice 1".getBytes(UTF_8));
@@ -180,12 +178,22 @@ class CanaryTest {
         return Broker.shared().raftmq("group", "describe", group);
     }
 
+    /** A consumer does not wait for its group's registration. */
+    private boolean showsCanary() {
+        try {
+            return describe().contains("canary:");
+        } catch (AssertionError e) {
+            assertThat(e).hasMessageContaining("there is no consumer group");
+            return false;
+        }
+    }
+
     /** Until the canary reads all queues, and so their nodes know it. */
     private void awaitCanary(Version canary) throws Exception {
         await("the canary", () -> {
             List<String> probes = send("gray-probe");
             Thread.sleep(1_000);
-            return canary.has(probes) && describe().contains("canary:");
+            return canary.has(probes) && showsCanary();
         });
     }
 

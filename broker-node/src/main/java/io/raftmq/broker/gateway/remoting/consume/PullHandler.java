@@ -185,9 +185,9 @@ final class PullHandler implements CommandHandler {
                     .group(pull.group())
                     .map(ConsumerGroup::sets)
                     .orElse(SubscriptionSets.NONE);
-            share = retryWaits
-                    .narrow(share, pull.group(), pull.connection().clientId(), recent)
-                    .map(own -> own.withCanaries(topic -> subscriptions.canaries(pull.group(), topic)));
+            share = retryWaits.narrow(share, pull.group(), pull.connection().clientId(), recent);
+            share = subscriptions.withCanaries(
+                    share, pull.group(), context.clients().member(pull.group(), pull.connection()));
         }
         if (share.isPresent() && pull.isPush()) {
             return filter.within(share.get());

@@ -40,6 +40,21 @@ record RetryShare(
         return new RetryShare(cohorts, own, others, ofClient, canaries);
     }
 
+    /** For a canary: it leaves the stable members' retries alone for however long they are absent. */
+    RetryShare leavingToStable(Map<String, Set<Selector>> ofClient, Function<String, Canaries> ofTopic) {
+        Map<String, List<Filter>> others = new HashMap<>(left);
+        ofClient.forEach((topic, selectors) -> {
+            Canaries known = ofTopic.apply(TopicNames.toClient(topic));
+            if (selectors.stream().allMatch(selector -> selector.isCanary(known.property()))) {
+                others.put(
+                        topic,
+                        Stream.concat(left.getOrDefault(topic, List.of()).stream(), known.stable().stream())
+                                .toList());
+            }
+        });
+        return others.equals(left) ? this : leaving(others, ofClient);
+    }
+
     /** @param ofTopic takes a topic's name as clients know it */
     RetryShare withCanaries(Function<String, Canaries> ofTopic) {
         Map<String, Canaries> byTopic = new HashMap<>();

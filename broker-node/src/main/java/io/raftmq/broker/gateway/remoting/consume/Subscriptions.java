@@ -157,6 +157,18 @@ final class Subscriptions {
         return Canaries.among(declared, property);
     }
 
+    /** A client's share of the retry topic under the group's canaries; empty if it gets everything. */
+    Optional<RetryShare> withCanaries(Optional<RetryShare> share, String group, @Nullable Member puller) {
+        if (canaryProperty(group).isEmpty()) {
+            return share;
+        }
+        Function<String, Canaries> ofTopic = topic -> canaries(group, topic);
+        RetryShare own = share.orElse(RetryShare.ALL)
+                .leavingToStable(puller == null ? Map.of() : selectors(List.of(puller)), ofTopic)
+                .withCanaries(ofTopic);
+        return own.equals(RetryShare.ALL) ? share : Optional.of(own);
+    }
+
     /** The ids of the live members with this subscription. */
     List<String> holders(String group, String topic, Selector selector) {
         return sharing(members.apply(group)).stream()

@@ -231,6 +231,20 @@ class SubscriptionsTest {
     }
 
     @Test
+    void aCanaryThatRunsAloneGetsOnlyItsOwnRetries() {
+        canaryProperty = "env";
+        Member canary = join("a", "t", "SQL92", "env = 'gray'");
+        RetryShare share =
+                subscriptions.withCanaries(Optional.empty(), "g", canary).orElseThrow();
+        assertThat(List.of("gray", "prod"))
+                .filteredOn(env ->
+                        share.contains(StoredProperties.of(message("x", Map.of("RETRY_TOPIC", "t", "env", env)))))
+                .containsExactly("gray");
+        assertThat(subscriptions.withCanaries(Optional.empty(), "g", join("b", "t", "*")))
+                .isEmpty();
+    }
+
+    @Test
     void aCanaryIsNoConflictAndKeepsItsQueuesAndRetries() {
         canaryProperty = "env";
         join("a", "t", "SQL92", "env = 'gray'");
