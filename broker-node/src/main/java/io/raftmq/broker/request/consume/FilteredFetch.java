@@ -249,7 +249,9 @@ final class FilteredFetch implements Poll {
                     .addAllPassing(SlotRuns.of(passing.get(i).get(0, count), count)));
         }
         if (group != null) {
-            leader.filtered().add(group, request.getOffset(), header.getNextOffset(), from -> countPassing(sent, from));
+            long end = header.getNextOffset();
+            leader.filtered()
+                    .add(group, request.getOffset(), end, from -> isSplit() ? end - from : countPassing(sent, from));
         }
         noteForLedger(sent, header.getNextOffset());
         if (!sent.isEmpty()) {
@@ -265,11 +267,15 @@ final class FilteredFetch implements Poll {
         leader.answerWithBatches(call, header.build(), sent);
     }
 
+    /** Whether members with other filters read the same offsets, and may get what this fetch leaves out. */
+    private boolean isSplit() {
+        return request.getFence().getClassic().getFilters().getSplit();
+    }
+
     /** A classic member's long poll is not cancelled when it gives up its queue, and can end after the next owner's fetches. */
     private void noteForLedger(List<QueueEntry> sent, long end) {
         String group = Fences.committingGroup(request);
-        if (reads.fetches(group) != fetchesAtStart
-                || request.getFence().getClassic().getFilters().getSplit()) {
+        if (reads.fetches(group) != fetchesAtStart || isSplit()) {
             reads.fetchedBesideOthers(group, request.getOffset(), end, dropped(sent, end));
         } else {
             reads.fetched(group, request.getOffset(), end, dropped(sent, end));

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
@@ -123,6 +124,12 @@ class CanaryTest {
         Version stable = start(Kind.PUSH, ALL);
         stable.expect(early);
 
+        long dropped = dropped();
+        stable.expect(send("both-run"));
+        canary.expect(send("gray-both-run"));
+        stable.expect(send("both-still-run"));
+        assertThat(dropped()).as("the other side's messages are not dropped").isLessThanOrEqualTo(dropped);
+
         crashing.getDefaultMQPushConsumerImpl()
                 .getmQClientFactory()
                 .getMQClientAPIImpl()
@@ -186,6 +193,14 @@ class CanaryTest {
             assertThat(e).hasMessageContaining("there is no consumer group");
             return false;
         }
+    }
+
+    private long dropped() {
+        return Pattern.compile("dropped by the filter (\\d+)")
+                .matcher(describe())
+                .results()
+                .mapToLong(found -> Long.parseLong(found.group(1)))
+                .sum();
     }
 
     /** Until the canary reads all queues, and so their nodes know it. */
