@@ -70,6 +70,17 @@ class CommandLineTest {
     }
 
     @Test
+    void liteSettingsThatCannotWorkYetGetAWarning() {
+        assertThat(cli(0, "group alter gateways --lite-exclusive")).contains("--lite-bind-topic");
+        String bind = "group alter gateways --lite-bind-topic answers";
+        assertThat(cli(0, bind)).contains("raftmq topic create answers --lite");
+        cli(0, "topic create answers --partitions 1");
+        assertThat(cli(0, bind)).contains("raftmq topic alter answers --lite");
+        cli(0, "topic alter answers --lite");
+        assertThat(cli(0, bind)).doesNotContain("--lite");
+    }
+
+    @Test
     void timersAreReplacedAndCancelledByKey() {
         cli(0, "topic create timeouts --partitions 2");
         for (int i = 0; i < 2; i++) {
@@ -81,6 +92,7 @@ class CommandLineTest {
         for (String words : new String[] {"", " -t timeouts", " -k order-17", " 1f3a-2-h17 -t timeouts -k order-17"}) {
             assertThat(cli(2, "timer cancel" + words)).contains("both --topic and --key");
         }
+        assertThat(cli(2, "timer cancel order-17")).contains("not a message id", "--topic and --key");
         assertThat(cli(0, "timer cancel --topic timeouts --key order-17")).isEqualTo("cancelled=1\n");
         assertThat(cli(1, "timer cancel --topic timeouts --key order-17")).contains("no timer with that key");
         assertThat(cli(0, "timer cancel -t timeouts -k order-18 --json")).contains("{\"cancelled\":2}");

@@ -90,9 +90,17 @@ final class TimerCommand {
             throw new IllegalArgumentException("give either a message id, or both --topic and --key");
         }
         return root.show(admin -> {
-            MessageOps.cancelTimer(admin, MessageId.parse(id), TimerCommand::notFound);
+            MessageOps.cancelTimer(admin, parseId(id), TimerCommand::notFound);
             return Shown.of("cancelled " + id, ResultJson.CANCELLED.json(id));
         });
+    }
+
+    private static MessageId parseId(String id) {
+        try {
+            return MessageId.parse(id);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + ". To cancel by key, give --topic and --key", e);
+        }
     }
 
     private int cancelByKey(String topic, String key) {

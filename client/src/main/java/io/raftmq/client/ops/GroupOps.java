@@ -56,10 +56,32 @@ public final class GroupOps {
         if (canaryProperty != null) {
             admin.setCanaryProperty(group, canaryProperty);
         }
-        if (!lite.equals(LiteGroupSettings.unchanged())) {
-            admin.alterLiteSettings(group, lite);
+        if (lite.equals(LiteGroupSettings.unchanged())) {
+            return alter(admin, group, change);
         }
-        return alter(admin, group, change);
+        admin.alterLiteSettings(group, lite);
+        Warned<GroupSettings> altered = alter(admin, group, change);
+        List<String> warnings = new ArrayList<>(altered.warnings());
+        missingParent(admin, group, lite.bindTopic()).ifPresent(warnings::add);
+        return new Warned<>(altered.value(), warnings);
+    }
+
+    /** A lite consumer that is refused for this may not say why. */
+    private static Optional<String> missingParent(Admin admin, String group, @Nullable String topic) {
+        if (topic == null) {
+            return admin.liteSettings(group).isPresent()
+                    ? Optional.empty()
+                    : Optional.of("lite settings have no effect until the group is bound with --lite-bind-topic");
+        }
+        if (topic.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean exists = admin.describeTopic(topic).isPresent();
+        return exists && admin.hasLiteTopics(topic)
+                ? Optional.empty()
+                : Optional.of("topic " + topic + (exists ? " is not a parent of lite topics" : " does not exist")
+                        + "; lite consumers are refused until you run raftmq topic " + (exists ? "alter " : "create ")
+                        + topic + " --lite");
     }
 
     public static Warned<GroupSettings> setPaused(Admin admin, String group, boolean paused) {
