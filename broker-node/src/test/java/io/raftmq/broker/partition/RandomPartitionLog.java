@@ -36,6 +36,7 @@ import io.raftmq.client.wire.proto.GroupMode;
 import io.raftmq.client.wire.proto.ReceiveRequest;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import io.raftmq.client.wire.proto.SettleClaimRequest;
+import io.raftmq.client.wire.proto.SyncLiteRequest;
 import io.raftmq.client.wire.proto.TransactionDecision;
 import io.raftmq.client.wire.proto.TransactionEnd;
 import io.raftmq.client.wire.proto.TransactionTerms;
@@ -79,6 +80,11 @@ final class RandomPartitionLog {
     private long epoch;
 
     RandomPartitionLog(Random random, int steps) {
+        this(random, steps, false);
+    }
+
+    /** @param lite whether a lite group joins after a fifth of the steps, when there are older messages to index */
+    RandomPartitionLog(Random random, int steps, boolean lite) {
         this.random = random;
         p = new TestPartition(limits(8 << random.nextInt(4)));
         p.settings = new GroupSettings(
@@ -93,6 +99,9 @@ final class RandomPartitionLog {
         p.featureLevel = FeatureLevel.SUPPORTED;
         for (int step = 0; step < steps; step++) {
             act(random.nextInt(1_000));
+            if (lite && step > steps / 5 && step % 5 == 0) {
+                useLiteTopics();
+            }
             // The tier is turned on, off and on again.
             if (step % 4 == 0 && 4 * step / steps % 2 == 1) {
                 new TestTier(p).act(random);
@@ -186,6 +195,28 @@ final class RandomPartitionLog {
             p.leader.time().gap(p.now - 70_000, p.now, p.now);
         } else {
             p.leader.time().step(round % 3 == 1 ? -30_000 : 30_000, p.now);
+        }
+    }
+
+    private void useLiteTopics() {
+        String group = "lite";
+        String member = "member-" + random.nextInt(2);
+        String name = "session-" + random.nextInt(4);
+        switch (random.nextInt(8)) {
+            case 0, 1 -> p.leader.decideProduce(LiteRequests.batch(name, "session-0", name), p.now);
+            case 2, 3 -> {
+                var action = SyncLiteRequest.Action.values()[random.nextBoolean() ? 0 : random.nextInt(4)];
+                var request = LiteRequests.sync(member, action, name).setGroup(group);
+                p.leader.lite().decideSync(request.build(), LiteRequests.EXCLUSIVE, p.now);
+            }
+            case 4 -> p.leader.lite().decideMove(group, name, random.nextLong(p.machine.endOffset() + 1), p.now);
+            case 5 -> p.leader.lite().sweep(p.now);
+            default -> {
+                var request = LiteRequests.receive(member, 4, 2).setGroup(group);
+                answered(
+                        p.leader.decideReceive(request.build(), p.now),
+                        received -> received.leases().forEach(run -> leases.add(new Lease(group, run))));
+            }
         }
     }
 

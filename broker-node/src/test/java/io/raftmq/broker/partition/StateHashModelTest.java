@@ -52,7 +52,7 @@ class StateHashModelTest {
     void equalEntriesGiveEqualHashes(long seed) {
         Random random = new Random(seed);
         try (StateStore store = openStore()) {
-            compareReplicas(store, new RandomPartitionLog(random, STEPS / 2), random);
+            compareReplicas(store, new RandomPartitionLog(random, STEPS / 2, seed % 2 == 0), random);
         }
     }
 
@@ -104,7 +104,7 @@ class StateHashModelTest {
     void aRestartBeforeEachEntryChangesNoByte() throws Exception {
         Set<Integer> recordTypes = new TreeSet<>();
         for (int seed = 1; seed <= SEEDS; seed++) {
-            RandomPartitionLog log = new RandomPartitionLog(new Random(seed), STEPS).sealed();
+            RandomPartitionLog log = new RandomPartitionLog(new Random(seed), STEPS, seed % 2 == 0).sealed();
             TestState steadyState = new TestState();
             TestState restartedState = new TestState();
             PartitionMachine steady = new PartitionMachine(PartitionLimits.DEFAULT);
