@@ -83,7 +83,7 @@ record Plan(
                 1 + random.nextInt(3),
                 drawWorkloads(tier, random),
                 shuffled(List.of(Operation.values()), random),
-                shuffled(List.of(Scenario.values()), random).subList(0, 2),
+                shuffled(List.of(Scenario.values()), random),
                 faults);
     }
 
