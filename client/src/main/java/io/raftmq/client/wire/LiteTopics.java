@@ -13,6 +13,12 @@ public final class LiteTopics {
 
     private LiteTopics() {}
 
+    /** Why a lite send is refused in a topic that has lite groups but is no parent. */
+    public static String notAParent(String topic) {
+        return "a lite group is bound to topic " + topic
+                + ", which has no lite topics; enable them with raftmq topic alter " + topic + " --lite";
+    }
+
     /** Null if the name is valid. The text does not repeat the name. */
     public static @Nullable String problem(String name) {
         boolean valid = !name.isEmpty() && name.length() <= MAX_NAME_CHARS;

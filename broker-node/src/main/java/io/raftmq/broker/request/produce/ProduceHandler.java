@@ -42,6 +42,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
     private final FlowControl flow;
     private final BrokerCounters counters;
     private final LongSupplier monotonicNanos;
+    private final LiteBatches lite = new LiteBatches();
 
     ProduceHandler(
             PartitionLookup partitions,
@@ -82,6 +83,8 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
             CheckedBatch sent = CheckedBatch.check(call.payload().nioBuffer(), maxMessageBytes(topic, request));
             if (topic != null && topic.config().attributes().isLite()) {
                 LiteBatches.check(sent, topic, request.getPartition());
+            } else if (topic != null && !retry && !isExempt(call, request)) {
+                lite.checkOutsideParent(sent, topic, partitions.image());
             }
             CheckedBatch marked = retry
                     ? CopyBatches.marked(
@@ -153,7 +156,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequest> {
         return batch.withTimerKey(request.getTimerKey(), Callers.access(call, partitions.image()));
     }
 
-    /** Nobody could send a mirrored or salvaged message again, so the backlog limit lets it pass. */
+    /** Nobody could send a mirrored or salvaged message again, so neither the backlog limit nor a lite group refuses it. */
     private boolean isExempt(Call call, ProduceRequest request) {
         return request.getAcknowledgedElsewhere() && Callers.isAdministrator(call, partitions.image());
     }

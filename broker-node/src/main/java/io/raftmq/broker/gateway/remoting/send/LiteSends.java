@@ -30,11 +30,7 @@ final class LiteSends {
                 if (image.groupSettings().values().stream()
                         .map(group -> group.attributes().lite())
                         .anyMatch(lite -> lite.isSelective() && lite.topic().equals(topic))) {
-                    throw new CallFailedException(
-                            ErrorCode.INVALID_ARGUMENT,
-                            "a lite group is bound to topic " + topic
-                                    + ", which has no lite topics; enable them with raftmq topic alter " + topic
-                                    + " --lite");
+                    throw new CallFailedException(ErrorCode.INVALID_ARGUMENT, LiteTopics.notAParent(topic));
                 }
                 return;
             }
