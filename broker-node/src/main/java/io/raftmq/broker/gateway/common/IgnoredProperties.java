@@ -5,11 +5,19 @@ import static io.raftmq.broker.gateway.common.RocketMqProperty.number;
 import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.client.wire.BatchKind;
 import io.raftmq.client.wire.MessageRecord;
+import io.raftmq.client.wire.TimerKeys;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reports a system property that asks for something that its message does not get. The send succeeds, since it may only forward a received message. */
 public final class IgnoredProperties {
+    private static final String PREFIX = "raftmq";
+    private static final Pattern CONTROL = Pattern.compile(
+            PREFIX + "[-._:]?(?:(?<cancel>(?:timers?[-._]?)?cancel)|(?<timer>timer)|dedup)[-.\\w ]{0,20}",
+            Pattern.CASE_INSENSITIVE);
+
     private IgnoredProperties() {}
 
     /**
@@ -43,8 +51,26 @@ public final class IgnoredProperties {
             if (row != null && isIgnored(row, property.getValue(), message, nowMs)) {
                 return "the property " + property.getKey() + " has no effect: " + why(row, message);
             }
+            String meant = intendedControl(property.getKey());
+            if (meant != null && !properties.containsKey(meant)) {
+                return "the property " + property.getKey() + " has no effect: did you mean " + meant + "?";
+            }
         }
         return null;
+    }
+
+    /** The control property that a name is or resembles, or null. */
+    private static @Nullable String intendedControl(String name) {
+        if (!name.regionMatches(true, 0, PREFIX, 0, PREFIX.length()) || name.equals(TimerKeys.STORED)) {
+            return null;
+        }
+        Matcher control = CONTROL.matcher(name);
+        if (!control.matches()) {
+            return null;
+        } else if (control.group("cancel") != null) {
+            return TimerKeys.CANCEL;
+        }
+        return control.group("timer") != null ? TimerKeys.PROPERTY : MessageRecord.DEDUPE_KEY;
     }
 
     private static boolean isIgnored(RocketMqProperty row, String value, MessageRecord message, long nowMs) {
