@@ -70,8 +70,10 @@ public final class LiteBindings {
 
     private static Outcome bind(WebRequest request, Params form) {
         String topic = form.text("lite-bind-topic");
-        AdminParams.ofForm(form).alterGroup(request.admin(), form.text("group"));
-        return new Outcome(label("done.saved"), Links.topic(topic));
+        return Outcome.of(
+                AdminParams.ofForm(form).alterGroup(request.admin(), form.text("group")),
+                label("done.saved"),
+                Links.topic(topic));
     }
 
     private static Field flag(String name, String key) {
