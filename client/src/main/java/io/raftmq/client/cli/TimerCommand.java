@@ -8,6 +8,7 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
+import io.raftmq.client.ops.ListedTimer;
 import io.raftmq.client.ops.MessageOps;
 import io.raftmq.client.ops.TopicOps;
 import io.raftmq.client.ops.json.MessageJson;
@@ -15,6 +16,7 @@ import io.raftmq.client.ops.json.ResultJson;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,7 +55,9 @@ final class TimerCommand {
                             paramLabel = "N",
                             description = "Maximum number to list; default 100")
                     @Nullable
-                    Integer max) {
+                    Integer max,
+            @Option(names = "--keys", description = "Also show timer keys, which reads each listed message")
+                    boolean keys) {
         int most = max == null ? 100 : max;
         return root.show(admin -> {
             List<PendingTimer> timers = new ArrayList<>();
@@ -61,7 +65,9 @@ final class TimerCommand {
                 timers.addAll(MessageOps.timers(admin, in, null, most));
             }
             timers.sort(Comparator.comparing(PendingTimer::deliverAt));
-            return shown(timers.subList(0, Math.min(most, timers.size())));
+            return shown(timers.subList(0, Math.min(most, timers.size())).stream()
+                    .map(timer -> ListedTimer.of(admin, timer, keys))
+                    .toList());
         });
     }
 
@@ -121,10 +127,15 @@ final class TimerCommand {
                 .toList();
     }
 
-    private static Shown shown(List<PendingTimer> timers) {
-        Table table = new Table("id", "due", "sent");
-        for (PendingTimer timer : timers) {
-            table.row(timer.messageId(), timer.deliverAt(), timer.storeTime());
+    private static Shown shown(List<ListedTimer> timers) {
+        Table table = new Table("id", "due", "sent", "timer key").withOptionalLastColumn();
+        for (ListedTimer listed : timers) {
+            PendingTimer timer = listed.timer();
+            table.row(
+                    timer.messageId(),
+                    timer.deliverAt(),
+                    timer.storeTime(),
+                    Objects.requireNonNullElse(listed.timerKey(), ""));
         }
         return Shown.of(table.toString(), MessageJson.TIMER.jsonArray(timers));
     }

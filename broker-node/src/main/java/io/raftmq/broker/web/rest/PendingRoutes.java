@@ -1,11 +1,13 @@
 package io.raftmq.broker.web.rest;
 
 import io.raftmq.broker.web.http.HttpError;
+import io.raftmq.broker.web.http.Need;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.OpenTransaction;
 import io.raftmq.client.PendingTimer;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TransactionDecision;
+import io.raftmq.client.ops.ListedTimer;
 import io.raftmq.client.ops.MessageOps;
 import io.raftmq.client.ops.json.MessageJson;
 import io.raftmq.client.ops.json.ResultJson;
@@ -28,6 +30,7 @@ final class PendingRoutes {
                         "/topics/{topic}/timers",
                         "Lists pending delayed messages by partition, earliest due first")
                 .with("partition:int", "Only this partition")
+                .with("keys:bool", "Also show timer keys, which reads each listed message")
                 .returnsPage(MessageJson.TIMER, PendingRoutes::timers);
         api.change("cancelTimer", "DELETE", "/timers/{id}", "Cancels a delayed message")
                 .returns(ResultJson.CANCELLED, in -> {
@@ -65,7 +68,7 @@ final class PendingRoutes {
                 });
     }
 
-    private static Page<PendingTimer> timers(Input in) {
+    private static Page<ListedTimer> timers(Input in) {
         PendingTimer after = Page.after(
                         in,
                         parts -> new PendingTimer(
@@ -79,7 +82,18 @@ final class PendingRoutes {
             TopicPartition at = new TopicPartition(in.topic(), partition);
             found.addAll(MessageOps.timers(in.admin(), at, last, limit + 1 - found.size()));
         }
-        return Page.first(found, limit, timer -> Page.key(timer.messageId(), timer.deliverAt()), List.of());
+        Page<PendingTimer> page =
+                Page.first(found, limit, timer -> Page.key(timer.messageId(), timer.deliverAt()), List.of());
+        boolean keys = in.flag("keys");
+        if (keys && !in.request().may(Need.READ_BODIES)) {
+            throw HttpError.forbidden("listing timer keys needs the right to read messages");
+        }
+        return new Page<>(
+                page.items().stream()
+                        .map(timer -> ListedTimer.of(in.admin(), timer, keys))
+                        .toList(),
+                page.lastKey(),
+                page.missingNodes());
     }
 
     /** The client lists only from the start, so this reads ever longer prefixes until one holds the page. */

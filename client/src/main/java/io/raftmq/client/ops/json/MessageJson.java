@@ -9,8 +9,8 @@ import static io.raftmq.client.ops.json.JsonType.TIME;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.OpenTransaction;
-import io.raftmq.client.PendingTimer;
 import io.raftmq.client.TransactionDecision;
+import io.raftmq.client.ops.ListedTimer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -64,10 +64,11 @@ public final class MessageJson {
             .named("ExportedDeadLetter")
             .with("message", STORED.type().orNull(), DeadLetter::message);
 
-    public static final Shape<PendingTimer> TIMER = new Shape<PendingTimer>("Timer")
-            .with("id", TEXT, PendingTimer::messageId)
-            .with("due", TIME, PendingTimer::deliverAt)
-            .with("sent", TIME, PendingTimer::storeTime);
+    public static final Shape<ListedTimer> TIMER = new Shape<ListedTimer>("Timer")
+            .with("id", TEXT, each -> each.timer().messageId())
+            .with("due", TIME, each -> each.timer().deliverAt())
+            .with("sent", TIME, each -> each.timer().storeTime())
+            .optional("timerKey", TEXT, ListedTimer::timerKey);
 
     public static final Shape<OpenTransaction> TRANSACTION = new Shape<OpenTransaction>("Transaction")
             .with("id", TEXT, OpenTransaction::id)

@@ -20,12 +20,15 @@ import io.raftmq.broker.web.console.view.Section;
 import io.raftmq.broker.web.console.view.Table;
 import io.raftmq.broker.web.console.view.Tone;
 import io.raftmq.broker.web.http.HttpError;
+import io.raftmq.broker.web.http.Need;
 import io.raftmq.broker.web.http.WebRequest;
 import io.raftmq.client.OpenTransaction;
 import io.raftmq.client.PendingTimer;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.ops.ListedTimer;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /** Pending timers and open transactions: counted by topic, and listed for one topic. */
 public final class WaitingPage {
@@ -80,7 +83,13 @@ public final class WaitingPage {
         if (partial) {
             page.add(new Block.Notice(Tone.INFO, label("messages.somePartitions", MAX_PARTITIONS), Cell.NONE));
         }
-        Table timers = new Table("timers", "waiting.timers", "waiting.noTimers", "col.id", "col.due", "col.stored", "");
+        Table timers = new Table(
+                "timers", "waiting.timers", "waiting.noTimers", "col.id", "col.due", "col.stored", "col.timerKey", "");
+        boolean mayRead = request.may(Need.READ_BODIES);
+        boolean keys = mayRead && request.query().flag("keys");
+        Cell showKeys = !mayRead
+                ? Cell.NONE
+                : label("waiting.showKeys").to(Links.changed("/waiting", request.query(), Map.of("keys", "true")));
         pending.stream()
                 .limit(MAX_PARTITIONS)
                 .flatMap(partition ->
@@ -94,6 +103,7 @@ public final class WaitingPage {
                         code(timer.messageId()).to(Links.message(timer.messageId())),
                         time(timer.deliverAt()),
                         time(timer.storeTime()),
+                        keys ? text(ListedTimer.of(request.admin(), timer, true).timerKey()) : showKeys,
                         buttons(MessageActions.CANCEL_TIMER.button("id", timer.messageId(), "topic", name))));
         Table transactions = new Table(
                 "transactions",
