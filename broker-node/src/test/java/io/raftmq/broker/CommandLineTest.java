@@ -81,12 +81,46 @@ class CommandLineTest {
     }
 
     @Test
+    void aLiteSendBeforeItsTopicIsAParentIsKeptOrRefused() throws Exception {
+        cli(0, "topic create early --partitions 1");
+        cli(0, "produce early kept --lite-topic a");
+        cli(0, "group alter early-readers --lite-bind-topic early");
+        Nodes.await(
+                "the binding",
+                () -> node.node
+                        .api()
+                        .image()
+                        .settingsOf("early-readers")
+                        .attributes()
+                        .lite()
+                        .isBound());
+        assertThat(cli(1, "produce early refused --lite-topic a")).contains("topic alter early --lite");
+        cli(0, "topic alter early --lite");
+        Nodes.await(
+                "the parent",
+                () -> node.node
+                        .api()
+                        .image()
+                        .topic("early")
+                        .orElseThrow()
+                        .config()
+                        .attributes()
+                        .isLite());
+        cli(0, "produce early later --lite-topic a");
+        assertThat(client.admin().describeLiteTopic("early-readers", "a").messages())
+                .isEqualTo(2);
+    }
+
+    @Test
     void timersAreReplacedAndCancelledByKey() {
         cli(0, "topic create timeouts --partitions 2");
         for (int i = 0; i < 2; i++) {
             cli(0, "produce timeouts x --delay 1h --timer-key order-17");
             cli(0, "produce timeouts x --delay 1h --key order-18 --partition " + i);
         }
+        assertThat(cli(0, "timer list timeouts --keys"))
+                .containsOnlyOnce("order-17")
+                .doesNotContain("order-18");
         assertThat(cli(2, "produce timeouts x y --delay 1h --timer-key k")).contains("nothing was sent");
         assertThat(cli(2, "produce timeouts x --timer-key k")).contains("timer key");
         for (String words : new String[] {"", " -t timeouts", " -k order-17", " 1f3a-2-h17 -t timeouts -k order-17"}) {

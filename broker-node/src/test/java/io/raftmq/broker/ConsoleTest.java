@@ -123,6 +123,9 @@ class ConsoleTest {
             assertThatThrownBy(() -> receive(consumer, 1)).hasMessageContaining("needs a lite consumer");
             awaitPage("/groups/chatters", "Exclusive subscriptions");
         }
+        assertThat(act("group-bind", "group", "strays", "lite-bind-topic", "chast"))
+                .contains("topic chast does not exist");
+        admin.deleteGroup("strays");
         admin.deleteGroup("chatters");
         admin.deleteTopic("chats");
     }
@@ -505,7 +508,11 @@ class ConsoleTest {
         for (String delay : List.of("1h", "2h")) {
             act("message-send", "topic", "keyed", "body", "x", "delay", delay, "timer-key", "order-17");
         }
-        awaitPage("/waiting?topic=keyed", "timer-cancel-key");
+        awaitPage("/waiting?topic=keyed", "timer-cancel-key", "keys=true");
+        awaitPage("/waiting?topic=keyed&keys=true", "order-17");
+        assertThat(send(as("watcher", "/waiting?topic=keyed&keys=true")).body())
+                .contains("Timer key")
+                .doesNotContain("order-17");
         assertThat(act("timer-cancel-key", "topic", "keyed", "key", "order-17")).contains("Timers cancelled: 1");
         assertThat(admin.timers(new TopicPartition("keyed", 0), null, 1)).isEmpty();
     }

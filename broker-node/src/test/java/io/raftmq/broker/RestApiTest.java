@@ -154,6 +154,8 @@ class RestApiTest {
         refused(400, "1 to 64", "POST /topics/chats/messages", "{'body': 'x', 'liteTopic': 'a b'}");
         ok("POST /topics/chats/messages", "{'body': 'x', 'liteTopic': 'a'}");
         ok("PATCH /topics/chats", "{'lite': false}");
+        refused(400, "topic alter chats --lite", "POST /topics/chats/messages", "{'body': 'x', 'liteTopic': 'a'}");
+        ok("POST /topics/chats/messages", "{'body': 'x', 'messageGroup': 'a'}");
         ok("POST /topics/chats/messages", "{'body': 'x'}");
         cluster.admin().deleteGroup("chatters");
         cluster.admin().deleteTopic("chats");
@@ -252,6 +254,10 @@ class RestApiTest {
         String replaced = ok("POST /topics/stored/messages", keyed).text("/id");
         String pending = ok("POST /topics/stored/messages", keyed).text("/id");
         assertThat(paged("/topics/stored/timers", "id")).contains(pending).doesNotContain(replaced);
+        assertThat(paged("/topics/stored/timers?keys=true", "timerKey")).containsOnlyOnce("a/b é");
+        assertThat(api.call("watcher", "GET /topics/stored/timers?keys=true", "")
+                        .status())
+                .isEqualTo(403);
         for (String count : List.of("1", "0")) {
             assertThat(ok("DELETE /topics/stored/timers?key=a%2Fb%20%C3%A9").text("/cancelled"))
                     .isEqualTo(count);

@@ -16,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
@@ -118,7 +120,7 @@ class TimerKeysTest {
     }
 
     @Test
-    void aPastTimeReplacesButRetriesAndForwardedCopiesDoNot() throws Exception {
+    void aPastTimeReplacesButRetriesResendsAndForwardedCopiesDoNot() throws Exception {
         producer.send(with("replaced", "DELAY", "18", KEY, "k"));
         producer.send(with("first", "TIMER_DELIVER_MS", "1", KEY, "k"));
         await("the first fires", () -> queued() == 1);
@@ -140,6 +142,19 @@ class TimerKeysTest {
         consumer.start();
         await("both retries", () -> bodies(retried).containsAll(List.of("first", "second")));
         assertThat(retried).allMatch(message -> "k".equals(message.getUserProperty(KEY)));
+
+        List<String> pending = pendingIds();
+        assertThat(pending).hasSize(1);
+        await(
+                "a dead letter",
+                () -> Broker.shared()
+                        .raftmq("dlq", "list", group, "--topic", topic, "--json")
+                        .contains("\"attempts\""));
+        int deliveries = fired.size();
+        Broker.shared().raftmq("dlq", "resend", group, "--topic", topic);
+        await("the resent timer", () -> fired.size() > deliveries);
+        assertThat(fired.get(deliveries).getUserProperty(KEY)).isEqualTo("k");
+        assertThat(pendingIds()).isEqualTo(pending);
 
         Message copy = new Message(topic, fired.get(0).getBody());
         MessageAccessor.setProperties(copy, new HashMap<>(fired.get(0).getProperties()));
@@ -164,6 +179,14 @@ class TimerKeysTest {
                 .hasMessageContaining("send it alone");
         assertThat(cancel("k")).isOne();
         assertNothingIsQueued();
+    }
+
+    private List<String> pendingIds() {
+        return Pattern.compile("\\w+-\\d+-h\\d+")
+                .matcher(Broker.shared().raftmq("timer", "list", topic))
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 
     private void assertRefused(String why, String... properties) {

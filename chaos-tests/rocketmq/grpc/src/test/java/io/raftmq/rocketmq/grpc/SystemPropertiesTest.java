@@ -87,6 +87,20 @@ class SystemPropertiesTest {
     }
 
     @Test
+    void thePriorityExamplePrintsWhatTheGuideShows() throws Exception {
+        for (int priority : List.of(0, 5, 9)) {
+            classic.send(withPriority(priority));
+        }
+        List<String> printed =
+                pop(3).stream().map(each -> "priority " + each.getPriority()).toList();
+        assertThat(Files.readString(Path.of("../../../docs/semantics/lanes.md")))
+                .contains(
+                        "message.setPriority(9)",
+                        "priorities 0, 5 and 9",
+                        "```text\n" + String.join("\n", printed) + "\n```");
+    }
+
+    @Test
     void aForwardedMessageKeepsItsPriorityAndLosesItsReceipt() throws Exception {
         classic.send(withPriority(4));
         MessageExt received = pop(1).get(0);
