@@ -216,6 +216,17 @@ class ConsumingTest {
     @Test
     void aLiteSubscriptionWakesItsMembersReceiveBehindAnIdleMembers() throws Exception {
         long uid = node.createTopic("chat");
+        ByteBuffer batch =
+                TestBatches.with(List.of(TestBatches.lane(KeyHash.of("a")))).bytes();
+        byte[] payload = new byte[batch.remaining()];
+        batch.get(payload);
+        assertThat(node.probe
+                        .ask(
+                                ApiKey.PRODUCE,
+                                ProduceRequest.newBuilder().setTopicUid(uid).build(),
+                                payload)
+                        .failed())
+                .isFalse();
         SyncLiteRequest add = SyncLiteRequest.newBuilder()
                 .setGroup("sessions")
                 .setTopicUid(uid)
@@ -239,17 +250,6 @@ class ConsumingTest {
         assertThat(SingleNode.code(
                         node.ask(ApiKey.RECEIVE, receive.clone().setLite(false).build())))
                 .isEqualTo(ErrorCode.WRONG_GROUP_MODE);
-        ByteBuffer batch =
-                TestBatches.with(List.of(TestBatches.lane(KeyHash.of("a")))).bytes();
-        byte[] payload = new byte[batch.remaining()];
-        batch.get(payload);
-        assertThat(node.probe
-                        .ask(
-                                ApiKey.PRODUCE,
-                                ProduceRequest.newBuilder().setTopicUid(uid).build(),
-                                payload)
-                        .failed())
-                .isFalse();
         try (WireProbe members = new WireProbe(node.node.clientPort())) {
             members.send(asking(1, receive.setMember("first").setMaxWaitMs(60_000)));
             members.send(asking(2, receive.setMember("second")));
