@@ -30,10 +30,10 @@ final class LiteBatches {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Images are immutable, and too large to compare for each send.
+    @SuppressWarnings("ReferenceEquality") // An unchanged map is the same object, and too large to compare.
     private Set<String> boundTopics(MetadataImage image) {
         BoundTopics known = bound;
-        if (known == null || known.image() != image) {
+        if (known == null || known.image().groupSettings() != image.groupSettings()) {
             known = new BoundTopics(
                     image,
                     image.groupSettings().values().stream()
