@@ -88,6 +88,10 @@ class SurvivalTest {
                 ACTIVE.length,
                 disruption == Disruption.PROMOTION ? 1 : 0,
                 settings.toArray(String[]::new)));
+        if (disruption == Disruption.PROMOTION) {
+            // The standby node begins as a metadata voter, and is briefly no member before it becomes a learner.
+            timeline.within(30, () -> assertThat(broker.logs()).containsPattern("meta-4: .*learners=\\[\\d"));
+        }
     }
 
     private void forEachCase(Function<SurvivalCase, Timeline.Action> step) throws Exception {
