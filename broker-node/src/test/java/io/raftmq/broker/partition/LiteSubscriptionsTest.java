@@ -457,7 +457,7 @@ class LiteSubscriptionsTest {
     private List<String> liteTables() {
         return p.state.dump().keySet().stream()
                 .map(key -> key.substring(0, 2))
-                .filter(kind -> kind.matches("7[3-9a-c]"))
+                .filter(kind -> kind.matches("7[3-9a-d]"))
                 .toList();
     }
 }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * 7A group(4) member                        {@link MemberTotals}
  * 7B group(4)                               the number of the group's rows in 79
  * 7C group(4) letter(8)                     the lane of a dead letter
+ * 7D depth(1) prefix(8)                     the latest runs of the lanes that begin with these bits ({@link LaneBuffer})
  * </pre>
  */
 public final class LiteLayout {
@@ -39,6 +40,7 @@ public final class LiteLayout {
     private static final byte MEMBER = 0x7A;
     private static final byte SUBSCRIPTION_COUNT = 0x7B;
     private static final byte LETTER = 0x7C;
+    private static final byte NODE = 0x7D;
     private static final int GROUP_PREFIX = 5;
 
     private LiteLayout() {}
@@ -114,6 +116,14 @@ public final class LiteLayout {
                 .put(EARLIER_PAGE)
                 .putLong(lane)
                 .putLong(end)
+                .array();
+    }
+
+    public static byte[] nodeKey(int depth, long prefix) {
+        return ByteBuffer.allocate(10)
+                .put(NODE)
+                .put((byte) depth)
+                .putLong(prefix)
                 .array();
     }
 

@@ -1,35 +1,30 @@
 package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.format.LiteLayout;
-import io.raftmq.broker.partition.format.LiteLayout.Page;
 import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.lite.LaneRun;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and counts the retained messages of a lane. A lane's last page is found by a point read, so neither a send nor a consumer
- * that keeps up needs a seek. A leader's view shows only applied messages.
+ * Finds and counts the retained messages of a lane. Its latest runs are in the {@link LaneTree}, and all earlier ones in its
+ * {@link LanePages}. A leader's view shows only applied messages.
  */
 public final class LiteIndex {
-    /** Part of the stored format. */
-    private static final int RUNS_PER_PAGE = 8;
-
+    final LaneTree tree;
+    private final LanePages pages;
     private final StateOverlay rows;
     private final PartitionHead head;
 
-    LiteIndex(StateOverlay rows, PartitionHead head) {
+    LiteIndex(StateOverlay rows, PartitionHead head, LaneTree tree) {
         this.rows = rows;
         this.head = head;
+        this.tree = tree;
+        pages = new LanePages(rows);
     }
 
     /** Whether every retained message is indexed. */
@@ -39,37 +34,54 @@ public final class LiteIndex {
 
     /** The offset after the lane's last message; 0 if it has none. */
     public long end(long lane) {
-        Page last = last(lane);
-        return last == null ? 0 : last.end();
+        List<OffsetRange> latest = tree.runs(lane, head.logStart());
+        return latest.isEmpty()
+                ? pages.end(lane)
+                : latest.get(latest.size() - 1).end();
     }
 
     /** The number of the lane's messages in [from, to). */
     public long count(long lane, long from, long to) {
         long start = Math.max(from, head.logStart());
-        Page last = start < to ? last(lane) : null;
-        return last == null ? 0 : rank(lane, last, to) - rank(lane, last, start);
+        if (start >= to) {
+            return 0;
+        }
+        long count = pages.count(lane, start, to);
+        for (OffsetRange run : tree.runs(lane, start)) {
+            count += Math.max(0, Math.min(to, run.end()) - Math.max(start, run.first()));
+        }
+        return count;
     }
 
     /** The lane's first messages from an offset on. */
     public List<OffsetRange> next(long lane, long from, int maxMessages) {
         long start = Math.max(from, head.logStart());
         List<OffsetRange> found = new ArrayList<>();
-        Page last = maxMessages > 0 ? last(lane) : null;
-        if (last != null) {
-            int[] left = {maxMessages};
-            scan(lane, last, start, page -> {
-                for (OffsetRange run : page.runs()) {
-                    long first = Math.max(start, run.first());
-                    long count = Math.min(left[0], run.end() - first);
-                    if (count > 0) {
-                        found.add(new OffsetRange(first, (int) count));
-                        left[0] -= (int) count;
-                    }
-                }
+        int[] left = {maxMessages};
+        if (left[0] > 0) {
+            pages.forEach(lane, start, runs -> {
+                left[0] -= take(runs, start, left[0], found);
                 return left[0] > 0;
             });
         }
+        if (left[0] > 0) {
+            take(tree.runs(lane, start), start, left[0], found);
+        }
         return found;
+    }
+
+    /** Returns how many messages it added. */
+    private static int take(List<OffsetRange> runs, long from, int maxMessages, List<OffsetRange> found) {
+        int taken = 0;
+        for (OffsetRange run : runs) {
+            long first = Math.max(from, run.first());
+            long count = Math.min(maxMessages - taken, run.end() - first);
+            if (count > 0) {
+                found.add(new OffsetRange(first, (int) count));
+                taken += (int) count;
+            }
+        }
+        return taken;
     }
 
     /** The offset from which the lane has so many messages below {@code to}; 0 if it has fewer. */
@@ -110,52 +122,15 @@ public final class LiteIndex {
 
     void append(List<LaneRun> batch) {
         putBatch(batch);
-        // In key order, which RocksDB reads and writes faster.
-        Map<Long, List<OffsetRange>> byLane = new TreeMap<>(Long::compareUnsigned);
-        batch.forEach(run ->
-                byLane.computeIfAbsent(run.lane(), lane -> new ArrayList<>(1)).add(run.range()));
-        byLane.remove(0L);
-        byLane.forEach(this::append);
-    }
-
-    private void append(long lane, List<OffsetRange> runs) {
-        Page last = last(lane);
-        Page page = last == null
-                ? new Page(0, 0, new ArrayList<>())
-                : new Page(last.rank(), last.previousEnd(), new ArrayList<>(last.runs()));
-        for (OffsetRange run : runs) {
-            if (page.runs().size() == RUNS_PER_PAGE) {
-                rows.put(LiteLayout.earlierPageKey(lane, page.end()), page.encode());
-                page = new Page(page.rankAt(page.end()), page.end(), new ArrayList<>());
-            }
-            page.runs().add(run);
-        }
-        putLast(lane, page);
+        List<LaneRun> runs = new ArrayList<>(batch);
+        runs.removeIf(run -> run.lane() == 0);
+        tree.append(runs, pages::append);
     }
 
     /** Adds retained runs that precede all indexed ones. */
     void prepend(List<LaneRun> older) {
         putBatch(older);
-        Map<Long, Long> firstRanks = new HashMap<>();
-        for (int i = older.size() - 1; i >= 0; i--) {
-            if (older.get(i).lane() != 0) {
-                prepend(older.get(i), firstRanks);
-            }
-        }
-    }
-
-    private void prepend(LaneRun run, Map<Long, Long> firstRanks) {
-        Page last = last(run.lane());
-        if (last == null) {
-            append(run.lane(), List.of(run.range()));
-            return;
-        }
-        long rank = firstRanks.computeIfAbsent(run.lane(), lane -> rank(lane, last, run.end())) - run.count();
-        firstRanks.put(run.lane(), rank);
-        rows.put(LiteLayout.earlierPageKey(run.lane(), run.end()), new Page(rank, 0, List.of(run.range())).encode());
-        if (last.previousEnd() == 0) {
-            putLast(run.lane(), new Page(last.rank(), run.end(), last.runs()));
-        }
+        pages.prepend(older);
     }
 
     /**
@@ -164,62 +139,17 @@ public final class LiteIndex {
      * @return the lanes that lose messages, and whether they lose all
      */
     Map<Long, Boolean> trim(long logStart) {
-        Map<Long, Boolean> lanes = new LinkedHashMap<>();
-        forEachRun(head.logStart(), logStart, run -> lanes.computeIfAbsent(run.lane(), lane -> trim(lane, logStart)));
-
+        List<LaneRun> trimmed = new ArrayList<>();
+        forEachRun(head.logStart(), logStart, trimmed::add);
+        tree.trim(trimmed, logStart);
         rows.abandon(LiteLayout.batchKey(head.logStart()), LiteLayout.batchKey(logStart + 1));
+
+        // In key order, so that lanes share their reads of the tree.
+        Map<Long, Boolean> lanes = new TreeMap<>(Long::compareUnsigned);
+        trimmed.forEach(run -> lanes.put(run.lane(), false));
+        lanes.replaceAll((lane, unknown) -> pages.trim(lane, head.logStart(), logStart)
+                && tree.runs(lane, logStart).isEmpty());
         return lanes;
-    }
-
-    /** Deletes the pages that end at or below the offset, and returns whether the last one did. */
-    private boolean trim(long lane, long logStart) {
-        Page last = Objects.requireNonNull(last(lane));
-        scan(lane, last, head.logStart(), page -> {
-            if (page.end() <= logStart) {
-                rows.delete(
-                        page.end() == last.end()
-                                ? LiteLayout.lastPageKey(lane)
-                                : LiteLayout.earlierPageKey(lane, page.end()));
-            }
-            return page.end() < logStart;
-        });
-        return last.end() <= logStart;
-    }
-
-    /** The rank of the lane's first message at or above the offset. */
-    private long rank(long lane, Page last, long offset) {
-        long[] rank = {last.rankAt(last.end())};
-        scan(lane, last, offset, page -> {
-            rank[0] = page.rankAt(offset);
-            return false;
-        });
-        return rank[0];
-    }
-
-    /** Passes the pages that end above the offset, until the visitor returns false. */
-    private void scan(long lane, Page last, long from, Predicate<Page> visitor) {
-        boolean[] more = {from < last.end()};
-        if (from < last.previousEnd()) {
-            rows.scan(
-                    LiteLayout.earlierPageKey(lane, from + 1),
-                    LiteLayout.earlierPageKey(lane, last.end()),
-                    (key, value) -> {
-                        more[0] = visitor.test(Page.decode(value));
-                        return more[0];
-                    });
-        }
-        if (more[0]) {
-            boolean unused = visitor.test(last);
-        }
-    }
-
-    private @Nullable Page last(long lane) {
-        byte[] value = rows.get(LiteLayout.lastPageKey(lane));
-        return value == null ? null : Page.decode(value);
-    }
-
-    private void putLast(long lane, Page page) {
-        rows.put(LiteLayout.lastPageKey(lane), page.encode());
     }
 
     private void putBatch(List<LaneRun> runs) {

@@ -2,11 +2,13 @@ package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.model.lite.LaneRun;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,13 @@ public final class LiteReady {
     public record Lane(
             long id, List<String> members, long dueMs, long turn, long unreached, long outstanding, long oldest) {}
 
+    /** What the current entry has queued in one lane. */
+    private record Arrival(long first, long messages) {
+        Arrival plus(Arrival later) {
+            return new Arrival(first, messages + later.messages);
+        }
+    }
+
     private final LiteState state;
     private final PartitionHead head;
     private final ConsumerGroup group;
@@ -41,6 +50,7 @@ public final class LiteReady {
 
     private int bitsSet;
     private Set<Long> changed = new LinkedHashSet<>();
+    private Map<Long, Arrival> arrivals = new LinkedHashMap<>();
     private long builtTo;
     private boolean built;
     private long turns;
@@ -126,13 +136,17 @@ public final class LiteReady {
         changed.add(lane);
     }
 
-    void queued(long lane) {
-        if (subscribed.get(Math.floorMod(lane, FILTER_BITS))) {
-            changed(lane);
+    void queued(LaneRun run) {
+        if (subscribed.get(Math.floorMod(run.lane(), FILTER_BITS))) {
+            arrivals.merge(run.lane(), new Arrival(run.first(), run.count()), Arrival::plus);
         }
     }
 
     void flush() {
+        if (!arrivals.isEmpty()) {
+            arrivals.forEach(this::addArrival);
+            arrivals = new LinkedHashMap<>();
+        }
         if (!changed.isEmpty()) {
             changed.forEach(this::update);
             changed = new LinkedHashSet<>();
@@ -143,6 +157,24 @@ public final class LiteReady {
                 builtTo = 0;
                 built = false;
             }
+        }
+    }
+
+    /** It spares a send the reads of the index: a subscribed lane that is not listed had no unfinished message. */
+    private void addArrival(long id, Arrival arrival) {
+        if (!built || changed.contains(id)) {
+            changed(id);
+            return;
+        }
+        Lane lane = remove(id);
+        if (lane != null) {
+            long waiting = lane.unreached() + arrival.messages();
+            add(new Lane(id, lane.members(), lane.dueMs(), lane.turn(), waiting, lane.outstanding(), lane.oldest()));
+            return;
+        }
+        List<String> members = state.subscriptions.subscribers(group.number(), id);
+        if (!members.isEmpty()) {
+            add(new Lane(id, members, head.groupTimeMs(), turns++, arrival.messages(), 0, arrival.first()));
         }
     }
 

@@ -21,10 +21,10 @@ public final class LiteState {
     private final Groups groups;
     private final Map<Integer, LiteReady> ready = new HashMap<>();
 
-    LiteState(StateOverlay rows, PartitionHead head, Groups groups) {
+    LiteState(StateOverlay rows, PartitionHead head, Groups groups, LaneTree tree) {
         this.head = head;
         this.groups = groups;
-        index = new LiteIndex(rows, head);
+        index = new LiteIndex(rows, head, tree);
         cursors = groups.liteCursors;
         subscriptions = new LiteSubscriptions(rows);
     }
@@ -82,7 +82,7 @@ public final class LiteState {
         if (head.indexesLite() && entry.hasTraits()) {
             List<LaneRun> runs = LaneRun.of(entry.baseOffset(), entry.count(), traits);
             index.append(runs);
-            ready.values().forEach(lanes -> runs.forEach(run -> lanes.queued(run.lane())));
+            ready.values().forEach(lanes -> runs.forEach(lanes::queued));
         }
     }
 

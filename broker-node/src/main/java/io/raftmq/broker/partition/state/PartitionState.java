@@ -99,7 +99,8 @@ public final class PartitionState {
             Claims claims,
             KeyedMessages keyed,
             Members memberNames,
-            Redeliveries redeliveries) {
+            Redeliveries redeliveries,
+            LaneTree laneTree) {
         this.memberNames = memberNames;
         this.redeliveries = redeliveries;
         this.members = members;
@@ -110,7 +111,7 @@ public final class PartitionState {
         this.producers = producers;
         this.groups = groups;
         spillRows = groups.spillRows;
-        lite = new LiteState(overlay, head, groups);
+        lite = new LiteState(overlay, head, groups, laneTree);
         this.overlay = overlay;
         this.heldTables = new HeldTables(overlay);
         this.held = new HeldMessages(heldTables, head.held());
@@ -133,7 +134,8 @@ public final class PartitionState {
                 applied.claims.ahead(),
                 applied.keyed.ahead(),
                 applied.memberNames.copy(),
-                applied.redeliveries.copy());
+                applied.redeliveries.copy(),
+                applied.lite.index.tree);
         DueWindow timers = new DueWindow(ahead.heldTables, limits.held().timersInMemory());
         ahead.heldTables.watch(timers);
         ahead.timers = timers;

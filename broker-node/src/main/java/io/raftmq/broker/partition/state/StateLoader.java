@@ -66,7 +66,8 @@ public final class StateLoader {
                 Claims.load(from),
                 KeyedMessages.load(from),
                 members,
-                redeliveries);
+                redeliveries,
+                new LaneTree(overlay, head));
         state.ledgers.load(resident);
         state.generations.load();
         return state;
