@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -363,9 +364,11 @@ class DumpTest {
             file.setLength(Files.readString(segments.get(0), ISO_8859_1).indexOf(order(5)));
         }
         String last = Files.readString(segments.get(2), ISO_8859_1);
-        int firstOfLast = IntStream.range(0, ORDERS)
-                .filter(i -> last.contains(order(i)))
-                .findFirst()
+        int firstOfLast = Pattern.compile("order number (\\d+)\\.")
+                .matcher(last)
+                .results()
+                .mapToInt(found -> Integer.parseInt(found.group(1)))
+                .min()
                 .orElseThrow();
         Files.delete(segments.get(1));
         Result result = dump(data, "--topic", "orders", "--json");

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * {@link SegmentScanner} it keeps only one write in memory, and does not verify the entries' payloads.
  */
 public final class SalvagedSegment implements AutoCloseable {
-    private static final int ALIGNMENT = 8;
     private static final int SIDECAR_SALT_AT = 24;
     private static final int MAX_RECORDS = 100_000;
 
@@ -68,7 +67,7 @@ public final class SalvagedSegment implements AutoCloseable {
             }
             ScanWindow window =
                     new ScanWindow(new SegmentHeader(start, salt.getLong(0), false), segment, segment.size());
-            for (long offset = SegmentHeader.BYTES; offset < window.size(); offset += ALIGNMENT) {
+            for (long offset = SegmentHeader.BYTES; offset < window.size(); offset = window.nextCandidate(offset)) {
                 RecordHeader first = window.header(offset);
                 if (first != null && first.type() != RecordHeader.TRAILER) {
                     return new SegmentHeader(start, salt.getLong(0), first.type() == RecordHeader.MOVED);
@@ -140,7 +139,7 @@ public final class SalvagedSegment implements AutoCloseable {
     private void skipUnreadable() throws IOException {
         long from = at;
         do {
-            at += ALIGNMENT;
+            at = window.nextCandidate(at);
         } while (at < window.size() && window.header(at) == null);
         if (at >= window.size()) {
             ended = true;

@@ -3,12 +3,15 @@ package io.raftmq.store.commitlog.segment;
 import io.raftmq.store.commitlog.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a segment from front to back through one buffer, and verifies what it meets. */
 public final class ScanWindow {
     private static final int CAPACITY = 1 << 20;
+    private static final int ALIGNMENT = 8;
+    private static final byte[] ZEROES = new byte[4096];
 
     private final SegmentHeader segment;
     private final DiskFile file;
@@ -91,15 +94,30 @@ public final class ScanWindow {
     public boolean anything(long start, long to) throws IOException {
         for (long at = start; at < to; ) {
             int chunk = (int) Math.min(to - at, buffer.capacity());
-            int place = load(at, chunk);
-            for (int i = 0; i < chunk; i++) {
-                if (buffer.get(place + i) != 0) {
-                    return true;
-                }
+            if (leadingZeroes(load(at, chunk), chunk) < chunk) {
+                return true;
             }
             at += chunk;
         }
         return false;
+    }
+
+    /** The next offset at which a header may begin. None begins with a zero, so this skips the zeroes that have been read. */
+    long nextCandidate(long offset) {
+        long buffered = from + buffer.limit() - offset;
+        int zeroes = offset < from || buffered <= 0 ? 0 : leadingZeroes((int) (offset - from), (int) buffered);
+        return offset + Math.max(ALIGNMENT, zeroes & -ALIGNMENT);
+    }
+
+    private int leadingZeroes(int at, int length) {
+        byte[] bytes = buffer.array();
+        int count = 0;
+        while (count < length && bytes[at + count] == 0) {
+            int chunk = Math.min(length - count, ZEROES.length);
+            int mismatch = Arrays.mismatch(bytes, at + count, at + count + chunk, ZEROES, 0, chunk);
+            count += mismatch < 0 ? chunk : mismatch;
+        }
+        return count;
     }
 
     /** Brings [offset, offset + length) into the buffer; answers where in it. */

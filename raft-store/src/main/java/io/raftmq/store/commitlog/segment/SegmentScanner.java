@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * it; without such a proof it is the torn end of what was being written, and is cut.
  */
 public final class SegmentScanner {
-    private static final long ALIGNMENT = 8;
-
     private final SegmentHeader segment;
     private final ScanWindow window;
     private final ContentsReplay replay;
@@ -142,7 +140,7 @@ public final class SegmentScanner {
         int standing = 0;
         for (long offset = from;
                 offset + RecordHeader.BYTES <= window.size() && standing < Fences.ENOUGH;
-                offset += ALIGNMENT) {
+                offset = window.nextCandidate(offset)) {
             standing += fences.stands(window, offset) ? 1 : 0;
             RecordHeader header = window.header(offset);
             BatchTrailer trailer =
@@ -218,7 +216,7 @@ public final class SegmentScanner {
         while (offset < to) {
             RecordHeader header = window.header(offset);
             if (header == null || header.type() == RecordHeader.TRAILER || offset + header.size() > to) {
-                offset += ALIGNMENT;
+                offset = window.nextCandidate(offset);
             } else {
                 found.add(new FoundRecord(header, offset, window.payloadIntact(header, offset)));
                 offset += header.size();
