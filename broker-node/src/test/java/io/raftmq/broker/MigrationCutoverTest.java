@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.gateway.grpc.proto.FilterExpression;
 import io.raftmq.broker.gateway.grpc.proto.FilterType;
-import io.raftmq.broker.replica.runtime.Audience;
-import io.raftmq.broker.replica.runtime.EarlyTrim;
-import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.replica.runtime.Trimmable;
 import io.raftmq.broker.tool.migrate.FakeRocketMq;
 import io.raftmq.broker.tool.migrate.FakeRocketMq.FakeQueue;
@@ -19,7 +16,6 @@ import io.raftmq.meta.model.TopicAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -80,13 +76,6 @@ class MigrationCutoverTest extends MigrationFixture {
         source.version4 = true;
         decisions.add("1").add("4").add("5");
         assertThat(migrate("verify").ok()).contains("RocketMQ may be switched off");
-    }
-
-    @Test
-    void liteTopicsAreReportedAndTheirGroupsRefused() {
-        group("bound", source.queue("sessions", "a:0").add("x", "__LITE_TOPIC", "a"), 0);
-        migrate(ONCE).fails(0, "their subscribers will not get the copies");
-        migrate("group bound").fails(1, "--lite-bind-topic");
     }
 
     @Test
@@ -316,10 +305,7 @@ class MigrationCutoverTest extends MigrationFixture {
         queue.range(0, 10);
         migrate(ONCE).ok();
         migrate("group robbed").ok();
-        Nodes.await("the early deletion", () -> {
-            runtime("trimmed").trimEarly(new EarlyTrim(audience("trimmed"), 0, Long.MAX_VALUE));
-            return client.admin().message(new TopicPartition("trimmed", 0), 0).isEmpty();
-        });
+        trimFirstPartition("trimmed");
 
         migrate("verify").fails(1, "group robbed lost 3 messages of topic trimmed");
         migrate("verify --ignore-group robbed@trimmed").fails(0, "has 5 messages whose copies were deleted here");
@@ -351,18 +337,6 @@ class MigrationCutoverTest extends MigrationFixture {
 
     private Trimmable trimmable(String topic) {
         return runtime(topic).trimmable(audience(topic)).join();
-    }
-
-    private PartitionRuntime runtime(String topic) {
-        return Objects.requireNonNull(gateway.node
-                .view()
-                .partitions()
-                .get(gateway.node.api().image().topic(topic).orElseThrow().group(0)));
-    }
-
-    private Audience audience(String topic) {
-        return Objects.requireNonNull(Audience.byTopic(gateway.node.api().image())
-                .get(runtime(topic).id().topicUid()));
     }
 
     private FakeQueue group(String name, FakeQueue queue, long offset) {

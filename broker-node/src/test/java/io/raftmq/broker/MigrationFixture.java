@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.replica.runtime.Audience;
+import io.raftmq.broker.replica.runtime.EarlyTrim;
+import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.tool.migrate.Checkpoints;
 import io.raftmq.broker.tool.migrate.FakeRocketMq;
 import io.raftmq.client.ClientOptions;
@@ -25,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -134,6 +138,25 @@ abstract class MigrationFixture {
                     Map.of("consumerGroup", group, "topic", topic, "queueId", "" + queue, "setZeroIfNotFound", "false");
             return probe.ask(Command.request(14, fields)).number("offset");
         }
+    }
+
+    PartitionRuntime runtime(String topic) {
+        return Objects.requireNonNull(gateway.node
+                .view()
+                .partitions()
+                .get(gateway.node.api().image().topic(topic).orElseThrow().group(0)));
+    }
+
+    Audience audience(String topic) {
+        return Objects.requireNonNull(Audience.byTopic(gateway.node.api().image())
+                .get(runtime(topic).id().topicUid()));
+    }
+
+    void trimFirstPartition(String topic) throws Exception {
+        Nodes.await("the early deletion", () -> {
+            runtime(topic).trimEarly(new EarlyTrim(audience(topic), 0, Long.MAX_VALUE));
+            return client.admin().message(new TopicPartition(topic, 0), 0).isEmpty();
+        });
     }
 
     void send(String topic) {

@@ -6,9 +6,21 @@ import java.util.Set;
 /**
  * A queue and its copies, in the range that both clusters retain.
  *
+ * @param partition -1 if the copies are spread over all
+ * @param next the source offset to copy next
  * @param skipped originals that cannot be copied, and that the mirror passed because of {@code --accept-loss}
+ * @param deleted originals whose copies have been removed
  */
-record Comparison(Layout.Link link, long from, Digest originals, Digest copies, int skipped) {
+record Comparison(
+        String topic,
+        SourceQueue queue,
+        int partition,
+        long from,
+        long next,
+        Digest originals,
+        Digest copies,
+        int skipped,
+        long deleted) {
     static Comparison of(Source source, Layout.Link link) {
         Position position = link.position();
         long logStart = link.partition().bounds().getLogStartOffset();
@@ -39,7 +51,16 @@ record Comparison(Layout.Link link, long from, Digest originals, Digest copies, 
             }
             return true;
         });
-        return new Comparison(link, from, originals, copies, unreadable.size());
+        return new Comparison(
+                link.topic(),
+                link.queue(),
+                link.partition().partition(),
+                from,
+                position.next(),
+                originals,
+                copies,
+                unreadable.size(),
+                from - source.start(link.topic(), link.queue()));
     }
 
     boolean isEqual() {

@@ -1,13 +1,18 @@
 package io.raftmq.broker.tool.migrate;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.admin.GroupDeclaration;
+import io.raftmq.broker.gateway.remoting.admin.LiteAttributes;
 import io.raftmq.broker.gateway.remoting.admin.TopicDeclaration;
+import io.raftmq.broker.gateway.remoting.route.Topics;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
+import io.raftmq.client.TopicSettings;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.LiteTopics;
+import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.GroupSettings;
@@ -21,11 +26,23 @@ import java.util.function.Consumer;
 final class CopiedSettings {
     private CopiedSettings() {}
 
+    /** With the settings that it has at that broker. */
+    static TopicDescription createTopic(Source source, Target target, String topic, String broker, int partitions) {
+        String name = TopicNames.toNative(topic);
+        int limit =
+                SystemTopic.groupOf(name) != null ? TopicConfig.LARGEST_MAX_MESSAGE_BYTES : Topics.MAX_MESSAGE_BYTES;
+        JsonNode config = source.topicConfig(topic, broker);
+        TopicDescription created = target.admin()
+                .createTopic(name, partitions, TopicSettings.defaults().withMaxMessageBytes(limit));
+        ofTopic(config, created, target);
+        return created;
+    }
+
     /**
      * The permission is left out, because the mirror must write. Retention is only raised, because {@code reserve.time} does not
      * shorten it in RocketMQ. A compacted topic keeps all its values.
      */
-    static void ofTopic(JsonNode config, TopicDescription created, Target target) {
+    private static void ofTopic(JsonNode config, TopicDescription created, Target target) {
         JsonNode attributes = config.path("attributes");
         TopicSettingsChange.Builder change = TopicSettingsChange.newBuilder();
         Duration retention = created.settings().retention();
@@ -37,7 +54,7 @@ final class CopiedSettings {
         }
         if (target.featureLevel() >= FeatureLevel.ATTRIBUTES) {
             String type = attributes.path("message.type").asText();
-            // The mirror keeps each message in its queue, which a parent of lite topics would refuse.
+            // Only a LiteParent gets that type: it would refuse copies that keep their queues.
             boolean copied = TopicDeclaration.MESSAGE_TYPES.contains(type) && !type.equals(LiteTopics.MESSAGE_TYPE);
             change.setOrdered(config.path("order").asBoolean()).setMessageType(copied ? type : "");
         }
@@ -47,6 +64,13 @@ final class CopiedSettings {
                         .setName(created.name())
                         .setChange(change)
                         .build());
+    }
+
+    /** A group can be bound only before it is registered. */
+    static void bind(String group, Source.Group source, Target target) {
+        AlterGroupRequest.Builder request = AlterGroupRequest.newBuilder().setGroup(group);
+        request.getChangeBuilder().setLite(LiteAttributes.ofStored(source.config()));
+        target.call(ApiKey.ALTER_GROUP, request.build());
     }
 
     static void ofGroup(String group, Source.Group source, Target target, Consumer<String> warn) {

@@ -40,6 +40,11 @@ final class Digest {
         count++;
     }
 
+    void addAll(Digest other) {
+        crc.update(other.checksum().getBytes(StandardCharsets.UTF_8));
+        count += other.count;
+    }
+
     String checksum() {
         return HexFormat.of().toHexDigits((int) crc.getValue());
     }

@@ -34,8 +34,7 @@ final class GroupCheck {
         Set<String> groups = source.groups().keySet();
         for (String name : ignored) {
             String[] parts = name.split("@", 2);
-            if (!groups.contains(parts[0])
-                    || (parts.length == 2 && offsets.of(parts[0], parts[1]).isEmpty())) {
+            if (!groups.contains(parts[0]) || (parts.length == 2 && !offsets.reads(parts[0], parts[1]))) {
                 throw new MigrationException("RocketMQ has no group " + name + " to ignore");
             }
         }
@@ -79,7 +78,7 @@ final class GroupCheck {
                         + group + "@" + topic + ")");
                 continue;
             }
-            if (move.offsetSum() != offsets.sum(group, topic)) {
+            if (offsets.hasChanged(group, topic, move.offsetSum())) {
                 problems.add("the offsets of group " + group + " in topic " + topic
                         + " have changed at the source since it moved (stop its consumers there, then move it again or add --ignore-group "
                         + group + ")");

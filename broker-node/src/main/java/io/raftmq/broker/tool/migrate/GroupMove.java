@@ -3,12 +3,8 @@ package io.raftmq.broker.tool.migrate;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.cli.support.Migration;
-import io.raftmq.client.cli.support.Shown;
-import io.raftmq.client.cli.support.Table;
-import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
-import io.raftmq.client.wire.text.Counts;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +13,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code migrate group}: translates a stopped group's offsets. Everything is checked before anything is changed. */
@@ -59,27 +56,31 @@ final class GroupMove {
         if (settings == null) {
             throw new MigrationException("RocketMQ has no such group; raftmq migrate plan lists its groups");
         }
-        if (settings.config().path("attributes").has("lite.bind.topic")) {
-            throw new MigrationException(
-                    "its positions in lite topics cannot be translated. Let it drain them in RocketMQ,"
-                            + " and create it here with raftmq group alter --lite-bind-topic");
+        boolean bound = !settings.liteParent().isEmpty();
+        if (bound && clients == Migration.Clients.CLASSIC) {
+            throw new MigrationException("it is bound to lite topics, which only gRPC clients consume");
         }
         requireStopped();
         SourceOffsets offsets = new SourceOffsets(source);
-        SortedSet<String> topics = topics(offsets);
+        SortedSet<String> topics = topics(settings, offsets);
         Map<String, Boolean> modes = source.popByTopic(group);
         boolean popMode = modes.containsValue(true);
         boolean withPop = clients != Migration.Clients.CLASSIC
                 || popMode
                 || source.mayPopByDefault()
                 || !PopState.retryTopics(group, offsets).isEmpty();
-        PopState pop = new PopState(source, withPop ? Set.of(group) : Set.of(), offsets);
+        PopState pop = new PopState(source, withPop && !bound ? Set.of(group) : Set.of(), offsets);
         boolean classic = isClassic(settings, popMode, pop, offsets);
         if (!classic || pop.hasPopped(group, offsets)) {
             RocketMqMigration.pause(POP_SETTLE_MS);
         }
         List<PopState.Place> unfinished = unfinished(pop, topics, requireUnchanged(offsets));
-        List<Layout> layouts = layouts(topics, classic, offsets);
+        List<LiteMove> liteMoves = topics.stream()
+                .flatMap(topic -> planLite(topic, settings, offsets, unfinished == null).stream())
+                .toList();
+        Set<String> byQueue = new TreeSet<>(topics);
+        liteMoves.forEach(move -> byQueue.remove(move.partition().topic().name()));
+        List<Layout> layouts = layouts(byQueue, classic, offsets);
         List<Move> moves = layouts.stream()
                 .flatMap(layout -> layout.links().stream())
                 .map(link -> plan(link, offsets, unfinished == null))
@@ -96,19 +97,31 @@ final class GroupMove {
         requireStopped();
         requireUnchanged(offsets);
 
-        register(classic, layouts);
+        if (bound) {
+            CopiedSettings.bind(group, settings, target);
+        }
+        register(classic, Stream.concat(topics.stream(), layouts.stream().map(Layout::topic)));
         CopiedSettings.ofGroup(group, settings, target, job.warn());
         if (classic && !modes.isEmpty()) {
             copyRequestModes(modes, topics);
         }
         moves.forEach(move -> setOffset(classic, move.link().partition(), move.offset()));
         layouts.forEach(layout -> startInOtherPartitions(classic, layout));
+        for (LiteMove move : liteMoves) {
+            if (settings.isSelective()) {
+                move.setPositions(group);
+            } else {
+                setOffset(classic, move.partition(), move.offset());
+            }
+        }
         handover.run();
-        journal.add(moves.stream()
-                .map(Move::link)
-                .map(link -> new Journal.Entry(
-                        group, link.partition().topic().uid(), classic, offsets.sum(group, link.topic()), withPop))
+        journal.add(Stream.concat(
+                        moves.stream().map(move -> move.link().partition()),
+                        liteMoves.stream().map(LiteMove::partition))
+                .map(TargetPartition::topic)
                 .distinct()
+                .map(topic -> new Journal.Entry(
+                        group, topic.uid(), classic, offsets.sum(group, TopicNames.toClient(topic.name())), withPop))
                 .toList());
         try {
             UnmovedGroups.mark(source, target, topics);
@@ -117,11 +130,11 @@ final class GroupMove {
                     .accept("the list of groups that have not moved is left for the mirror to update: "
                             + e.getMessage());
         }
-        print(moves, classic, handover.size());
+        job.out().accept(new MoveReport(moves, liteMoves).shown(group, name(classic), handover.size()));
     }
 
     /** The selected topics in which the group has offsets, without its retry topics. */
-    private SortedSet<String> topics(SourceOffsets offsets) {
+    private SortedSet<String> topics(Source.Group settings, SourceOffsets offsets) {
         SortedSet<String> topics = job.topics().isEmpty() ? source.topics() : RocketMqMigration.selected(job, source);
         List<String> missing = job.topics().isEmpty() ? RocketMqMigration.mirrored(target, topics) : List.of();
         if (!missing.isEmpty()) {
@@ -129,8 +142,10 @@ final class GroupMove {
                     "topic " + missing.get(0)
                             + " is mirrored, but the source does not list it now. Start its brokers, or name the group's topics with --topic");
         }
-        topics.removeIf(topic ->
-                SystemTopic.RETRY.matches(topic) || offsets.of(group, topic).isEmpty());
+        topics.removeIf(topic -> SystemTopic.RETRY.matches(topic) || !offsets.reads(group, topic));
+        if (!settings.liteParent().isEmpty()) {
+            topics.retainAll(Set.of(settings.liteParent()));
+        }
         if (topics.isEmpty()) {
             throw new MigrationException(
                     "it has no offsets at the source. A broadcast or unused group needs only the new address."
@@ -148,7 +163,9 @@ final class GroupMove {
         boolean pulled = !offsets.of(group, SystemTopic.RETRY.of(group)).isEmpty();
         boolean popped = pop.hasPopped(group, offsets);
         boolean classic;
-        if (clients != null || popMode) {
+        if (!settings.liteParent().isEmpty()) {
+            classic = false;
+        } else if (clients != null || popMode) {
             classic = clients != Migration.Clients.GRPC;
         } else if (pop.unknown() != null || (pulled && popped)) {
             throw new MigrationException(
@@ -190,7 +207,7 @@ final class GroupMove {
     private SourceOffsets requireUnchanged(SourceOffsets before) {
         SourceOffsets now = new SourceOffsets(source);
         for (String topic : now.topics(group)) {
-            if (now.sum(group, topic) != before.sum(group, topic)) {
+            if (now.hasChanged(group, topic, before.sum(group, topic))) {
                 throw new MigrationException("its offsets in topic " + topic
                         + " still change at the source; stop all its consumers, and try again");
             }
@@ -229,10 +246,7 @@ final class GroupMove {
         List<Layout> layouts = new ArrayList<>();
         for (String topic : all) {
             Layout layout = Layout.read(target, topic, source.route(topic).queues());
-            if (!layout.unassigned().isEmpty()) {
-                throw new MigrationException("queue " + layout.unassigned().get(0) + " of topic " + topic
-                        + " is not mirrored yet. Mirror it, or name the group's current topics with --topic");
-            }
+            requireMirrored(topic, layout.unassigned());
             if (!classic && SystemTopic.DLQ.matches(topic)) {
                 job.warn()
                         .accept("to receive the copies of " + topic + ", gRPC consumers must also subscribe to "
@@ -241,6 +255,32 @@ final class GroupMove {
             layouts.add(layout);
         }
         return layouts;
+    }
+
+    private static void requireMirrored(String topic, List<SourceQueue> unassigned) {
+        if (!unassigned.isEmpty()) {
+            throw new MigrationException("queue " + unassigned.get(0) + " of topic " + topic
+                    + " is not mirrored yet. Mirror it, or name the group's current topics with --topic");
+        }
+    }
+
+    /** Empty if the topic is mirrored queue by queue. */
+    private List<LiteMove> planLite(String topic, Source.Group settings, SourceOffsets offsets, boolean fromOldest) {
+        List<SourceQueue> queues = source.route(topic).queues();
+        LiteParent parent = LiteParent.find(source, target, topic, queues);
+        if (parent == null && settings.liteParent().isEmpty()) {
+            return List.of();
+        } else if (parent == null) {
+            throw new MigrationException(LiteParent.notMirrored(topic));
+        }
+        requireMirrored(topic, parent.unassigned(queues));
+        List<LiteMove> moves = LiteMove.plan(source, target, parent, group, settings, offsets);
+        if (!allowRepeats) {
+            moves.forEach(move -> move.requireNoRepeats(group));
+        } else if (fromOldest) {
+            moves.forEach(LiteMove::startAtOldest);
+        }
+        return moves;
     }
 
     private Move plan(Layout.Link link, SourceOffsets offsets, boolean fromOldest) {
@@ -276,10 +316,9 @@ final class GroupMove {
         return move;
     }
 
-    private void register(boolean classic, List<Layout> layouts) {
-        List<String> topics = layouts.stream()
-                .map(layout -> TopicNames.toNative(layout.topic()))
-                .toList();
+    private void register(boolean classic, Stream<String> sourceTopics) {
+        List<String> topics =
+                sourceTopics.distinct().sorted().map(TopicNames::toNative).toList();
         if (classic) {
             target.registerGroup(group, topics);
         } else {
@@ -332,28 +371,5 @@ final class GroupMove {
                 setOffset(classic, partition, partition.bounds().getLogStartOffset());
             }
         }
-    }
-
-    private void print(List<Move> moves, boolean classic, int unfinished) {
-        Table table = new Table("TOPIC", "QUEUE", "SOURCE OFFSET", "PARTITION", "OFFSET", "REPEATS");
-        List<Object> rows = new ArrayList<>();
-        for (Move move : moves) {
-            Layout.Link link = move.link();
-            int partition = link.partition().partition();
-            table.row(link.topic(), link.queue(), move.sourceOffset(), partition, move.offset(), move.repeats());
-            rows.add(Json.map(
-                    "topic", link.topic(),
-                    "queue", link.queue().toString(),
-                    "sourceOffset", move.sourceOffset(),
-                    "partition", partition,
-                    "offset", move.offset(),
-                    "repeats", move.repeats()));
-        }
-        job.out()
-                .accept(Shown.of(
-                        table + "\nGroup " + group + " has moved, for " + name(classic) + " clients"
-                                + (unfinished == 0 ? "" : ", with " + Counts.of(unfinished, "unfinished message"))
-                                + ". Start its consumers with RaftMQ's address, and keep the mirror running.",
-                        Json.map("group", group, "offsets", rows, "clients", name(classic), "unfinished", unfinished)));
     }
 }

@@ -1,13 +1,9 @@
 package io.raftmq.broker.tool.migrate;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.route.Routes;
-import io.raftmq.broker.gateway.remoting.route.Topics;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicSettings;
-import io.raftmq.client.wire.SystemTopic;
-import io.raftmq.meta.model.TopicConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -89,27 +85,26 @@ record Layout(String topic, List<Link> links, List<SourceQueue> unassigned, Map<
                 all.add(new Link(topic, queue, partition, position));
             }
         }
-        // A source that has this cluster's checkpoints is this cluster, and each copy would be copied again.
-        if (all.stream()
-                .anyMatch(link -> link.queue().broker().equals(Routes.BROKER)
-                        && source.offset(target.checkpointGroup(), topic, link.queue()) >= 0)) {
+        requireOtherCluster(source, target, topic, all.stream().map(Link::queue).toList());
+        return all;
+    }
+
+    /** A source that has this cluster's checkpoints is this cluster, and each copy would be copied again. */
+    static void requireOtherCluster(Source source, Target target, String topic, List<SourceQueue> queues) {
+        if (queues.stream()
+                .anyMatch(queue -> queue.broker().equals(Routes.BROKER)
+                        && source.offset(target.checkpointGroup(), topic, queue) >= 0)) {
             throw new IllegalArgumentException(
                     "--from names this RaftMQ cluster itself; give it RocketMQ's name server");
         }
-        return all;
     }
 
     private TopicDescription ensure(Source source, Target target, int partitions) {
         String name = TopicNames.toNative(topic);
-        int limit =
-                SystemTopic.groupOf(name) != null ? TopicConfig.LARGEST_MAX_MESSAGE_BYTES : Topics.MAX_MESSAGE_BYTES;
         TopicDescription here = target.admin().describeTopic(name).orElse(null);
         if (here == null) {
-            JsonNode config = source.topicConfig(topic, unassigned.get(0).broker());
-            TopicDescription created = target.admin()
-                    .createTopic(name, partitions, TopicSettings.defaults().withMaxMessageBytes(limit));
-            CopiedSettings.ofTopic(config, created, target);
-            return created;
+            return CopiedSettings.createTopic(
+                    source, target, topic, unassigned.get(0).broker(), partitions);
         }
         return here.partitions().size() >= partitions
                 ? here

@@ -34,7 +34,8 @@ final class Mirror {
     private final Target target;
     private final Room room;
     private final ScheduledExecutorService workers;
-    private final Map<String, Map<SourceQueue, QueueMirror>> topics = new HashMap<>();
+    private final Map<String, Map<SourceQueue, Copier>> topics = new HashMap<>();
+    private final Map<String, LiteParent> parents = new HashMap<>();
     private final AtomicInteger running = new AtomicInteger();
     private final LongAdder messages = new LongAdder();
     private final LongAdder bytes = new LongAdder();
@@ -94,7 +95,7 @@ final class Mirror {
                     failing.remove("topic " + topic);
                     continue;
                 }
-                surveys.add(TopicSurvey.of(source, route, Layout.read(target, topic, route.queues())));
+                surveys.add(TopicSurvey.of(source, target, topic, route));
             } catch (RaftMqException | IllegalStateException | MigrationException e) {
                 // Such as a broker that is down. The other queues are still followed, and those that fail report it.
             }
@@ -145,25 +146,45 @@ final class Mirror {
     }
 
     private void follow(String topic) {
-        Map<SourceQueue, QueueMirror> known = topics.computeIfAbsent(topic, name -> new HashMap<>());
+        Map<SourceQueue, Copier> known = topics.computeIfAbsent(topic, name -> new HashMap<>());
         List<SourceQueue> queues = source.route(topic).queues();
-
+        LiteParent parent =
+                parents.containsKey(topic) ? parents.get(topic) : LiteParent.find(source, target, topic, queues);
+        if (parent != null) {
+            followLite(parent.follow(source, target, queues), known);
+            return;
+        }
         for (Layout.Link link : Layout.read(target, topic, queues).assign(source, target)) {
-            if (!known.containsKey(link.queue())) {
-                QueueMirror queue = new QueueMirror(source, room, link, options, job.warn());
-                known.put(link.queue(), queue);
-                running.incrementAndGet();
-                workers.execute(new Task(queue));
-            }
+            known.computeIfAbsent(
+                    link.queue(), queue -> start(new QueueMirror(source, room, link, options, job.warn())));
         }
     }
 
+    private void followLite(LiteParent parent, Map<SourceQueue, Copier> known) {
+        parents.put(parent.topic(), parent);
+        Map<String, Copier> byBroker = new HashMap<>();
+        known.forEach((queue, copier) -> byBroker.put(queue.broker(), copier));
+        for (SourceQueue queue : parent.queues()) {
+            known.put(queue, byBroker.computeIfAbsent(queue.broker(), broker -> {
+                String subject = "topic " + parent.topic() + " of broker " + broker;
+                CopyRules rules = new CopyRules(subject, target, parent.here(), options, job.warn());
+                return start(new LiteMirror(source, room, parent, broker, rules));
+            }));
+        }
+    }
+
+    private Copier start(Copier copier) {
+        running.incrementAndGet();
+        workers.execute(new Task(copier));
+        return copier;
+    }
+
     private final class Task implements Runnable {
-        private final QueueMirror queue;
+        private final Copier queue;
         private long pauseMs;
         private long succeededNanos = System.nanoTime();
 
-        Task(QueueMirror queue) {
+        Task(Copier queue) {
             this.queue = queue;
         }
 
@@ -186,7 +207,7 @@ final class Mirror {
         /** Whether there is to be another step. */
         private boolean step() throws InterruptedException {
             try {
-                QueueMirror.Step step = queue.step();
+                Copier.Step step = queue.step();
                 messages.add(step.messages());
                 bytes.add(step.bytes());
                 failing.remove(queue.toString());
@@ -247,7 +268,8 @@ final class Mirror {
     private void report() {
         Map<String, Long> lags = new TreeMap<>();
         topics.forEach((topic, queues) -> lags.put(
-                topic, queues.values().stream().mapToLong(QueueMirror::lag).sum()));
+                topic,
+                queues.values().stream().distinct().mapToLong(Copier::lag).sum()));
         long lag = lags.values().stream().mapToLong(Long::longValue).sum();
         int queues = topics.values().stream().mapToInt(Map::size).sum();
         List<String> problems = problems();

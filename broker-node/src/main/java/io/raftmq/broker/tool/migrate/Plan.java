@@ -43,8 +43,7 @@ final class Plan {
     void print() {
         List<TopicSurvey> surveys = new ArrayList<>();
         for (String topic : RocketMqMigration.selected(job, source)) {
-            Source.Route route = source.route(topic);
-            surveys.add(TopicSurvey.of(source, route, Layout.read(target, topic, route.queues())));
+            surveys.add(TopicSurvey.of(source, target, topic, source.route(topic)));
         }
         List<Object> topicRows = new ArrayList<>();
         List<Object> groupRows = new ArrayList<>();
@@ -83,13 +82,11 @@ final class Plan {
     private Table topics(List<TopicSurvey> surveys, List<Object> rows) {
         Table table = new Table("TOPIC", "QUEUES", "MESSAGES", "TO COPY", "HERE");
         for (TopicSurvey survey : surveys) {
-            Layout layout = survey.layout();
-            String state =
-                    !layout.links().isEmpty() ? "mirrored" : layout.free().isEmpty() ? "new" : "exists";
-            table.row(layout.topic(), survey.queues().size(), survey.messages(), survey.toCopy(), state);
+            String state = survey.state();
+            table.row(survey.topic(), survey.queues().size(), survey.messages(), survey.toCopy(), state);
             rows.add(Json.map(
                     "topic",
-                    layout.topic(),
+                    survey.topic(),
                     "queues",
                     survey.queues().size(),
                     "messages",
@@ -135,7 +132,7 @@ final class Plan {
     private String drains(List<TopicSurvey> surveys, List<Object> rows) {
         Table table = new Table("TOPIC", "GROUP", "BACKLOG");
         for (TopicSurvey survey : surveys) {
-            String topic = survey.layout().topic();
+            String topic = survey.topic();
             for (String group : groups.keySet()) {
                 if (survey.keyChange() != null && !offsets.of(group, topic).isEmpty()) {
                     long backlog = journal.find(group, topic) == null

@@ -56,10 +56,14 @@ record Position(
         return new Position(source, sourceOffset, epoch, sequence, offset, firstDirect, uncertain, history);
     }
 
-    /** Gives up on the removed messages. Their epoch is unknown, so the time serves as a higher one. */
+    /** Gives up on the removed messages. */
     Position certain(long nowMs) {
-        return new Position(
-                queue, next, (int) Math.max(epoch + 1L, nowMs / 60_000), 0, offset, firstDirect, false, history);
+        return new Position(queue, next, epochAbove(epoch, nowMs), 0, offset, firstDirect, false, history);
+    }
+
+    /** The epoch of removed messages is unknown, so the time serves as a higher one. */
+    static int epochAbove(int known, long nowMs) {
+        return (int) Math.max(known + 1L, nowMs / 60_000);
     }
 
     Position afterTrim(long logStart) {

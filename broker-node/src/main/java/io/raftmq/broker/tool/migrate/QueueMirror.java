@@ -6,31 +6,17 @@ import io.raftmq.client.RaftMqException;
 import io.raftmq.client.cli.support.Migration;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.RecordBatchBuilder;
-import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Copies one queue, a batch per step. One thread at a time runs steps; any may read the figures. */
-final class QueueMirror {
-    private static final int MAX_BATCH_BYTES = 512 << 10;
-    private static final int MAX_BATCH_MESSAGES = 2_048;
-    private static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Keeps an idle queue's checkpoint from expiring, and ahead of retention. */
-    private static final long REFRESH_NANOS = TimeUnit.MINUTES.toNanos(10);
-
-    private static final long IDLE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(15);
-
+/** Copies one queue to one partition. */
+final class QueueMirror implements Copier {
     private final Source source;
     private final Room room;
     private final Layout.Link link;
-    private final boolean acceptLoss;
-    private final boolean acceptRewind;
-    private final int batchBytes;
-    private final Consumer<String> warn;
+    private final CopyRules rules;
 
     private volatile Position position;
     private volatile long sourceEnd;
@@ -40,36 +26,29 @@ final class QueueMirror {
     /** The last append failed, or may have. */
     private boolean stale;
 
-    /** @param caughtUp whether the step reached the source's end */
-    record Step(int messages, int bytes, boolean caughtUp) {}
-
     QueueMirror(Source source, Room room, Layout.Link link, Migration.MirrorOptions options, Consumer<String> warn) {
         this.source = source;
         this.link = link;
-        this.warn = warn;
         this.room = room;
-        acceptRewind = options.acceptRewind();
-        acceptLoss = options.acceptLoss();
+        rules = new CopyRules(
+                link.toString(), link.partition().target(), link.partition().topic(), options, warn);
         position = link.position();
-        long limit = Math.min(
-                MAX_BATCH_BYTES,
-                Objects.requireNonNullElse(link.partition().topic().settings().maxMessageBytes(), MAX_BATCH_BYTES));
-        batchBytes = (int) (options.bytesPerSecond() > 0 ? Math.min(limit, options.bytesPerSecond() / 4) : limit);
     }
 
-    long lag() {
+    @Override
+    public long lag() {
         return Math.max(0, sourceEnd - position.next());
     }
 
-    /** @throws MigrationException if the queue cannot continue; after any other exception the step can be repeated */
-    Step step() {
+    @Override
+    public Step step() {
         boolean refresh = System.nanoTime() - savedNanos > REFRESH_NANOS;
         if (stale || refresh) {
             position = link.partition().locate(position);
             stale = false;
         }
         if (position.uncertain()) {
-            lose("retention removed messages from " + link.partition() + " since the last checkpoint, so some"
+            rules.lose("retention removed messages from " + link.partition() + " since the last checkpoint, so some"
                     + " from source offset " + position.next() + " on may be copied twice");
             position = position.certain(System.currentTimeMillis());
         }
@@ -122,7 +101,7 @@ final class QueueMirror {
                 break; // the next step starts here
             }
             int size = RecordBatchBuilder.sizeOf(copy);
-            if (!copies.isEmpty() && bytes + size > batchBytes) {
+            if (!copies.isEmpty() && bytes + size > rules.batchBytes()) {
                 break;
             }
             copies.add(copy);
@@ -148,28 +127,21 @@ final class QueueMirror {
         if (isOvertaken()) {
             return;
         }
-        Position rewound = acceptRewind ? Continuity.rewind(source, link, position) : position;
+        Position rewound = rules.options().acceptRewind() ? Continuity.rewind(source, link, position) : position;
         if (rewound.next() >= position.next()) {
             throw evidence;
         }
-        warn.accept(link + " goes back from source offset " + position.next() + " to " + rewound.next()
-                + " because of --accept-rewind; all copies stay");
+        rules.warn()
+                .accept(link + " goes back from source offset " + position.next() + " to " + rewound.next()
+                        + " because of --accept-rewind; all copies stay");
         position = rewound;
     }
 
     private void skip(String why, long to) {
         if (!isOvertaken()) {
-            lose(why);
+            rules.lose(why);
             position = position.at(link.queue(), to);
         }
-    }
-
-    private void lose(String why) {
-        if (!acceptLoss) {
-            throw new MigrationException(why + ". To continue regardless, run the mirror once with --topic "
-                    + link.topic() + " --accept-loss --until-caught-up");
-        }
-        warn.accept(link + " continues because of --accept-loss: " + why);
     }
 
     /** False if the copies must be read again. */
@@ -194,19 +166,9 @@ final class QueueMirror {
                 position = position.withNextEpoch();
                 return false;
             } else if (e.code() == FailureCode.MESSAGE_TOO_LARGE) {
-                raiseSizeLimit(bytes);
+                rules.raiseSizeLimit(bytes);
             }
             throw e;
-        }
-    }
-
-    /** RocketMQ has acknowledged the message, so the topic must take it. The step is repeated until the leader knows the new limit. */
-    private void raiseSizeLimit(int bytes) {
-        if (link.partition()
-                .target()
-                .allowLargestMessages(link.partition().topic().name())) {
-            warn.accept(link + " has a message of " + bytes + " bytes, so the topic's limit was raised to "
-                    + TopicConfig.LARGEST_MAX_MESSAGE_BYTES);
         }
     }
 

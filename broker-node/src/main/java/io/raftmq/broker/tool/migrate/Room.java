@@ -51,7 +51,7 @@ final class Room {
         Map<Integer, Long> needed = new TreeMap<>();
         for (TopicSurvey survey : surveys) {
             List<TopicDescription.Partition> existing = target.admin()
-                    .describeTopic(TopicNames.toNative(survey.layout().topic()))
+                    .describeTopic(TopicNames.toNative(survey.topic()))
                     .map(TopicDescription::partitions)
                     .orElse(List.of());
             int replicas = existing.isEmpty()

@@ -3,6 +3,7 @@ package io.raftmq.broker.tool.migrate;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.raftmq.broker.gateway.remoting.admin.LiteAttributes;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
@@ -83,7 +84,17 @@ final class Source implements AutoCloseable {
      * @param fifo the setting by which gRPC consumers receive in order
      * @param config as one of the brokers has it
      */
-    record Group(int retries, boolean fifo, JsonNode config) {}
+    record Group(int retries, boolean fifo, JsonNode config) {
+        /** Empty if it is not bound to lite topics. */
+        String liteParent() {
+            return LiteAttributes.ofStored(config).getBindTopic();
+        }
+
+        /** Whether its members subscribe to single lite topics. */
+        boolean isSelective() {
+            return !liteParent().isEmpty() && !LiteAttributes.ofStored(config).getWildcard();
+        }
+    }
 
     /** A timer has been delivered if it was due before {@code timeMs}, and lies before {@code offset} in the timer topic. */
     record TimerProgress(long timeMs, long offset) {}

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /** A message in RocketMQ's stored form. Its body is decompressed only on demand, so that a pull's size bounds its memory. */
 record SourceMessage(ByteBuffer bytes) {
@@ -65,6 +66,10 @@ record SourceMessage(ByteBuffer bytes) {
         return Objects.requireNonNull(copy.properties().get(ORIGIN), "a copy lacks the property " + ORIGIN);
     }
 
+    long commitLogOffset() {
+        return bytes.getLong(28);
+    }
+
     long offset() {
         return bytes.getLong(20);
     }
@@ -75,7 +80,12 @@ record SourceMessage(ByteBuffer bytes) {
      * @throws MigrationException if it is corrupt, or of a kind that cannot be copied
      */
     MessageRecord copy(SourceQueue queue) {
-        MessageRecord copy = checked(() -> read(queue));
+        return copy(queue, null);
+    }
+
+    /** @param messageGroup replaces its own, unless null */
+    MessageRecord copy(SourceQueue queue, @Nullable String messageGroup) {
+        MessageRecord copy = checked(() -> read(queue, messageGroup));
         int size = RecordBatchBuilder.sizeOf(copy);
         if (size > TopicConfig.LARGEST_MAX_MESSAGE_BYTES && bytes.limit() > Topics.MAX_MESSAGE_BYTES) {
             throw unreadable(
@@ -111,7 +121,7 @@ record SourceMessage(ByteBuffer bytes) {
         }
     }
 
-    private MessageRecord read(SourceQueue queue) {
+    private MessageRecord read(SourceQueue queue, @Nullable String messageGroup) {
         ByteBuffer in = bytes.duplicate().position(36);
         int sysFlag = in.getInt();
         long bornMs = in.getLong();
@@ -135,9 +145,12 @@ record SourceMessage(ByteBuffer bytes) {
         // Clients report the offset id as the id of a message that has no unique key.
         HexFormat hex = HexFormat.of().withUpperCase();
         properties.computeIfAbsent(
-                MessageFields.UNIQ_KEY, key -> hex.formatHex(storeHost) + hex.toHexDigits(bytes.getLong(28)));
+                MessageFields.UNIQ_KEY, key -> hex.formatHex(storeHost) + hex.toHexDigits(commitLogOffset()));
         properties.remove("__CRC32#");
         properties.put(ORIGIN, queue + ":" + offset());
+        if (messageGroup != null) {
+            properties.put(MessageFields.SHARDING_KEY, messageGroup);
+        }
         MessageFields.suspendDedupeKey(properties);
         return MessageFields.toDeliveredRecord(
                 new SentMessage(bytes.getInt(16), body, properties), bornMs, bornHost, reconsumeTimes);
@@ -152,7 +165,7 @@ record SourceMessage(ByteBuffer bytes) {
         return taken;
     }
 
-    private MigrationException unreadable(String why) {
+    MigrationException unreadable(String why) {
         return new MigrationException("the message at offset " + offset() + " cannot be copied: " + why);
     }
 }

@@ -28,6 +28,7 @@ import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
 import io.raftmq.client.wire.proto.ClassicSubscription;
 import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.client.wire.proto.ProduceRequest;
 import io.raftmq.client.wire.proto.ProduceResponse;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** Blocking native requests to the cluster that a migration or a salvage writes to. Thread-safe. */
@@ -99,11 +101,16 @@ public final class Target implements AutoCloseable {
     /** Retries over leader changes. Fails if the topic was deleted, even if another has its name. */
     <Q extends Message, T extends Message> Reply<T> call(
             TopicDescription topic, int partition, ApiKey<Q, T> api, Q header) {
+        return Blocking.await(callAsync(topic, partition, api, header));
+    }
+
+    <Q extends Message, T extends Message> CompletableFuture<Reply<T>> callAsync(
+            TopicDescription topic, int partition, ApiKey<Q, T> api, Q header) {
         if (isOffline(topic, partition)) {
             throw new MigrationException("partition " + partition + " of topic " + topic.name()
                     + " is offline: restore it from a backup, or delete the topic here");
         }
-        return Blocking.await(leaders.call(new LeaderCalls.Ask<>(
+        return leaders.call(new LeaderCalls.Ask<>(
                 topic.name(),
                 new LeaderCalls.Tie(topic.uid(), FailureCode.UNKNOWN_TOPIC),
                 partition,
@@ -111,11 +118,28 @@ public final class Target implements AutoCloseable {
                 uid -> header,
                 Duration.ZERO,
                 options.adminTimeout(),
-                () -> true)));
+                () -> true));
     }
 
     public <Q extends Message, T extends Message> void call(ApiKey<Q, T> api, Q header) {
         Blocking.await(new ClusterCalls(routes, connections, threads).call(api, header, options.adminTimeout()));
+    }
+
+    /** The number that the topic was created with. */
+    int firstPartitions(TopicDescription topic) {
+        MetadataRequest request =
+                MetadataRequest.newBuilder().addTopics(topic.name()).build();
+        int[] count = {0};
+        await("topic " + topic.name() + " is known", () -> {
+            Blocking.await(new ClusterCalls(routes, connections, threads)
+                            .call(ApiKey.METADATA, request, options.adminTimeout()))
+                    .getTopicsList()
+                    .stream()
+                    .filter(info -> info.getUid() == topic.uid())
+                    .forEach(info -> count[0] = info.getFirstPartitions());
+            return count[0] > 0;
+        });
+        return count[0];
     }
 
     /** One attempt, at one node. */

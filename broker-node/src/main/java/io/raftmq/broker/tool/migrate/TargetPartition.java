@@ -31,7 +31,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition that takes the copies of one source queue. Every mirror sends as the same idempotent producer, so an append is a
+ * A partition that takes copies. Every mirror sends as the same idempotent producer, so an append is a
  * compare-and-set on the sequence number: it succeeds only for a mirror that has seen all earlier copies.
  */
 public record TargetPartition(Target target, TopicDescription topic, int partition) {
@@ -154,9 +154,7 @@ public record TargetPartition(Target target, TopicDescription topic, int partiti
     /** The position after the copies; null if the partition already has that sequence number. */
     @Nullable
     Position append(Position position, List<MessageRecord> copies, int bytes) {
-        ByteBuf batch = batch(copies, bytes);
-        RecordBatchBuilder.stamp(batch, PRODUCER_ID, position.epoch(), position.sequence());
-        ProduceResponse response = target.produce(topic, partition, batch);
+        ProduceResponse response = append(position.epoch(), position.sequence(), copies, bytes);
         return response.getDuplicate()
                 ? null
                 : position.afterDirect(response.getBaseOffset())
@@ -165,6 +163,12 @@ public record TargetPartition(Target target, TopicDescription topic, int partiti
                                 position.epoch(),
                                 position.sequence(),
                                 response.getBaseOffset() + copies.size());
+    }
+
+    ProduceResponse append(int epoch, long sequence, List<MessageRecord> copies, int bytes) {
+        ByteBuf batch = batch(copies, bytes);
+        RecordBatchBuilder.stamp(batch, PRODUCER_ID, epoch, sequence);
+        return target.produce(topic, partition, batch);
     }
 
     /** Stores a message that does not count as a copy, in one attempt. */

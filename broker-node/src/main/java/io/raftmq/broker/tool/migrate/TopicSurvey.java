@@ -10,29 +10,66 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What mirroring a topic involves.
  *
- * @param partitions the number that the topic will have here
+ * @param state new, exists or mirrored
  * @param bytes an estimate of what is still to be stored, by partition
  * @param keyChange why a key's new messages will not follow its copies in one partition; null if they will
  */
 record TopicSurvey(
-        Layout layout,
+        String topic,
+        String state,
         List<SourceQueue> queues,
-        int partitions,
         long messages,
         long toCopy,
         Map<Integer, Long> bytes,
-        boolean hasLiteTopics,
+        List<String> warnings,
         @Nullable String keyChange) {
     private static final int SAMPLES = 8;
     private static final int SAMPLE_MESSAGES = 16;
 
     /** Changes nothing. */
-    static TopicSurvey of(Source source, Source.Route route, Layout layout) {
+    static TopicSurvey of(Source source, Target target, String topic, Source.Route route) {
+        LiteParent parent = LiteParent.find(source, target, topic, route.queues());
+        return parent != null
+                ? of(source, route.queues(), parent)
+                : of(source, route, Layout.read(target, topic, route.queues()));
+    }
+
+    private static TopicSurvey of(Source source, List<SourceQueue> queues, LiteParent parent) {
+        String topic = parent.topic();
+        long messages = 0;
+        long toCopy = 0;
+        long total = 0;
+        for (SourceQueue queue : queues) {
+            long start = source.start(topic, queue);
+            long end = source.end(topic, queue);
+            long from = Math.max(start, parent.next(queue));
+            messages += end - start;
+            toCopy += Math.max(0, end - from);
+            total += estimate(source, topic, queue, from, end);
+        }
+        boolean exists = !parent.partitions().isEmpty();
+        int partitions = exists ? parent.partitions().size() : queues.size();
+        Map<Integer, Long> bytes = new HashMap<>();
+        for (int number = 0; number < partitions; number++) {
+            bytes.put(number, total / partitions);
+        }
+        List<String> warnings = new ArrayList<>();
+        Stream.ofNullable(parent.sizeProblem(queues)).forEach(warnings::add);
+        if (queues.stream().limit(1).anyMatch(queue -> parent.expiresAt(source, queue.broker()))) {
+            warnings.add("lite.topic.expiration of topic " + topic
+                    + " is not copied: here a lite topic lasts until retention removes its messages");
+        }
+        return new TopicSurvey(
+                topic, state(!parent.queues().isEmpty(), exists), queues, messages, toCopy, bytes, warnings, null);
+    }
+
+    private static TopicSurvey of(Source source, Source.Route route, Layout layout) {
         String topic = layout.topic();
         Map<SourceQueue, Integer> assignment = layout.assignment();
         Map<SourceQueue, Long> copied = new HashMap<>();
@@ -58,15 +95,21 @@ record TopicSurvey(
         }
         int partitions = Math.max(
                 assignment.size(), layout.links().size() + layout.free().size());
+        boolean ofGroup = SystemTopic.groupOf(topic) != null;
+        String keyChange = ofGroup ? null : keyChange(route, assignment, partitions, messageGroups);
         return new TopicSurvey(
-                layout,
+                topic,
+                state(!layout.links().isEmpty(), !layout.free().isEmpty()),
                 route.queues(),
-                partitions,
                 messages,
                 toCopy,
                 bytes,
-                liteTopics,
-                SystemTopic.groupOf(topic) != null ? null : keyChange(route, assignment, partitions, messageGroups));
+                warnings(layout, partitions, liteTopics && !ofGroup, keyChange),
+                keyChange);
+    }
+
+    private static String state(boolean mirrored, boolean exists) {
+        return mirrored ? "mirrored" : exists ? "exists" : "new";
     }
 
     /** RocketMQ does not know a queue's size, and compresses bodies differently. */
@@ -118,13 +161,12 @@ record TopicSurvey(
         return messageGroups ? "it has message groups, which are hashed differently here" : null;
     }
 
-    List<String> warnings() {
+    private static List<String> warnings(
+            Layout layout, int partitions, boolean hasLiteTopics, @Nullable String keyChange) {
         List<String> warnings = new ArrayList<>();
         String topic = "topic " + layout.topic();
         if (hasLiteTopics) {
-            warnings.add(topic
-                    + " has lite topics, and their subscribers will not get the copies. Let them drain it in RocketMQ,"
-                    + " and run raftmq topic alter --lite here once the mirror has ended");
+            warnings.add(LiteParent.notMirrored(layout.topic()));
         }
         if (keyChange != null) {
             warnings.add(

@@ -21,7 +21,7 @@ final class UnmovedGroups {
             // A retry topic has no other group that could consume it.
             if (!SystemTopic.RETRY.matches(topic)) {
                 boolean unmoved = groups.stream()
-                        .anyMatch(group -> !offsets.of(group, topic).isEmpty() && journal.find(group, topic) == null);
+                        .anyMatch(group -> offsets.reads(group, topic) && journal.find(group, topic) == null);
                 target.admin().describeTopic(TopicNames.toNative(topic)).ifPresent(here -> mark(target, here, unmoved));
             }
         }

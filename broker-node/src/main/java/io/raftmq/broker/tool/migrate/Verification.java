@@ -109,9 +109,15 @@ final class Verification {
     private List<Comparison> compare(Set<String> topics) {
         List<Comparison> comparisons = new ArrayList<>();
         for (String topic : topics) {
-            Layout layout = Layout.read(target, topic, source.route(topic).queues());
-            layout.unassigned()
-                    .forEach(queue -> problems.add("queue " + queue + " of topic " + topic + " is not mirrored"));
+            List<SourceQueue> queues = source.route(topic).queues();
+            LiteParent parent = LiteParent.find(source, target, topic, queues);
+            if (parent != null) {
+                reportUnassigned(topic, parent.unassigned(queues));
+                compare(parent, comparisons);
+                continue;
+            }
+            Layout layout = Layout.read(target, topic, queues);
+            reportUnassigned(topic, layout.unassigned());
             for (Layout.Link link : layout.links()) {
                 try {
                     comparisons.add(Comparison.of(source, link));
@@ -124,36 +130,48 @@ final class Verification {
         return comparisons;
     }
 
+    private void compare(LiteParent parent, List<Comparison> comparisons) {
+        try {
+            comparisons.addAll(LiteComparison.of(source, parent, deleted -> {}));
+            parent.queues().forEach(queue -> parent.checkContinuity(source, queue));
+        } catch (MigrationException e) {
+            problems.add("topic " + parent.topic() + ": " + e.getMessage());
+        }
+    }
+
+    private void reportUnassigned(String topic, List<SourceQueue> queues) {
+        queues.forEach(queue -> problems.add("queue " + queue + " of topic " + topic + " is not mirrored"));
+    }
+
     private void judge(Comparison comparison) {
-        Layout.Link link = comparison.link();
-        long lag = Math.max(
-                0, source.end(link.topic(), link.queue()) - link.position().next());
+        String subject = "queue " + comparison.queue() + " of topic " + comparison.topic();
+        long lag = Math.max(0, source.end(comparison.topic(), comparison.queue()) - comparison.next());
         long from = comparison.from();
         Digest originals = comparison.originals();
         Digest copies = comparison.copies();
         boolean equal = comparison.isEqual();
         if (comparison.skipped() > 0) {
             job.warn()
-                    .accept(link + " lacks " + Counts.of(comparison.skipped(), "message")
+                    .accept(subject + " lacks " + Counts.of(comparison.skipped(), "message")
                             + " that --accept-loss skipped");
         }
-        long deleted = from - source.start(link.topic(), link.queue());
+        long deleted = comparison.deleted();
         if (deleted > 0) {
-            trimmed.add(link.topic());
-            job.warn().accept(link + " has " + Counts.of(deleted, "message") + " whose copies were deleted here");
+            trimmed.add(comparison.topic());
+            job.warn().accept(subject + " has " + Counts.of(deleted, "message") + " whose copies were deleted here");
         }
         if (!equal) {
-            problems.add(link + " differs: " + originals.count() + " messages with checksum " + originals.checksum()
+            problems.add(subject + " differs: " + originals.count() + " messages with checksum " + originals.checksum()
                     + " at the source, " + copies.count() + " with " + copies.checksum() + " here");
         } else if (lag > 0) {
-            pending.add(link + " has " + Counts.of(lag, "message that is", "messages that are") + " not copied yet");
+            pending.add(subject + " has " + Counts.of(lag, "message that is", "messages that are") + " not copied yet");
         }
         String result = !equal ? "different" : lag > 0 ? "behind" : "equal";
-        int partition = link.partition().partition();
+        int partition = comparison.partition();
         table.row(
-                link.topic(),
-                link.queue(),
-                partition,
+                comparison.topic(),
+                comparison.queue(),
+                partition < 0 ? "all" : partition,
                 from,
                 originals.count(),
                 copies.count(),
@@ -162,9 +180,9 @@ final class Verification {
                 result);
         rows.add(Json.map(
                 "topic",
-                link.topic(),
+                comparison.topic(),
                 "queue",
-                link.queue().toString(),
+                comparison.queue().toString(),
                 "partition",
                 partition,
                 "from",

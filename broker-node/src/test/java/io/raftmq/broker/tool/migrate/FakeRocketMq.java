@@ -40,6 +40,9 @@ public final class FakeRocketMq implements AutoCloseable {
     /** More fields of the route of {@code TOPIC@BROKER}, which replace the usual ones. */
     public final Map<String, String> routeFields = new ConcurrentHashMap<>();
 
+    /** The attributes of topics and groups, as JSON fields. */
+    public final Map<String, String> attributes = new ConcurrentHashMap<>();
+
     public final Set<String> inPopMode = ConcurrentHashMap.newKeySet();
     public final Set<Integer> refusedCodes = ConcurrentHashMap.newKeySet();
     public volatile String delayOffsets = "";
@@ -52,6 +55,7 @@ public final class FakeRocketMq implements AutoCloseable {
     private volatile byte[] indexed;
 
     private final Map<String, Map<SourceQueue, FakeQueue>> topics = new ConcurrentHashMap<>();
+    private long commitLogEnd;
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 
     public static final class FakeQueue {
@@ -103,7 +107,21 @@ public final class FakeRocketMq implements AutoCloseable {
                 .computeIfAbsent(SourceQueue.parse(queue), name -> new FakeQueue());
     }
 
+    /** The index of a lite topic, which has its groups' offsets. */
+    public FakeQueue liteQueue(String topic, String broker, String name) {
+        return queue("%LMQ%$" + topic + "$" + name, broker + ":0");
+    }
+
+    public void addLite(String topic, String queue, String name, String body) {
+        FakeQueue lite = liteQueue(topic, SourceQueue.parse(queue).broker(), name);
+        FakeQueue parent =
+                queue(topic, queue).add(body, "__LITE_TOPIC", name, "INNER_MULTI_QUEUE_OFFSET", "" + lite.end);
+        ByteBuffer.wrap(parent.at(parent.end - 1)).putLong(28, commitLogEnd++);
+        lite.range(0, lite.end + 1);
+    }
+
     public void clear() {
+        attributes.clear();
         settings.clear();
         settings.putAll(Map.of(
                 "brokerClusterName",
@@ -173,7 +191,11 @@ public final class FakeRocketMq implements AutoCloseable {
                 json(
                         request,
                         "{'topicList':['TBW102','c','%%RETRY%%TOOLS_CONSUMER',%s]}",
-                        each(topics.keySet(), name -> "'" + name + "'"));
+                        each(
+                                topics.keySet().stream()
+                                        .filter(name -> !name.startsWith("%LMQ%"))
+                                        .toList(),
+                                name -> "'" + name + "'"));
             case 105 ->
                 json(
                         request,
@@ -188,8 +210,7 @@ public final class FakeRocketMq implements AutoCloseable {
                                 groups.keySet(),
                                 name -> name + ":{'groupName':'" + name + "','retryMaxTimes':4,'consumeEnable':"
                                         + !name.equals("disabled")
-                                        + (name.equals("bound") ? ",'attributes':{'lite.bind.topic':'sessions'}" : "")
-                                        + "}"));
+                                        + ",'attributes':{" + attributes.getOrDefault(name, "") + "}}"));
             case 203 ->
                 groups.get(group).isEmpty()
                         ? request.response(206)
@@ -220,7 +241,9 @@ public final class FakeRocketMq implements AutoCloseable {
             case 351 ->
                 request.text("topic").equals("attributed")
                         ? json(request, "{'order':true,'attributes':{'message.type':'FIFO','reserve.time':'240'}}")
-                        : request.response(3);
+                        : attributes.containsKey(request.text("topic"))
+                                ? json(request, "{'attributes':{%s}}", attributes.get(request.text("topic")))
+                                : request.response(3);
             case 28 -> json(request, "{'table':{}}");
             case 43 -> json(request, "{'offsetTable':{%s}}", offsetTable(request.text("bname")));
             case 45 -> json(request, "{'offsetTable':{%s}}", delayOffsets);

@@ -1,11 +1,12 @@
 package io.raftmq.broker.gateway.remoting.admin;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.client.wire.proto.LiteSettings;
 import io.raftmq.meta.model.LiteBinding;
 
 /** Translates the attributes of RocketMQ's lite groups. */
-final class LiteAttributes {
+public final class LiteAttributes {
     private static final String BIND_TOPIC = "lite.bind.topic";
     private static final String WILDCARD = "lite.sub.wildcard";
     private static final String MODEL = "lite.sub.model";
@@ -40,6 +41,23 @@ final class LiteAttributes {
             }
         }
         return true;
+    }
+
+    /** What a RocketMQ broker makes of a group that it has stored. A quota out of range becomes the largest. */
+    public static LiteSettings ofStored(JsonNode config) {
+        JsonNode attributes = config.path("attributes");
+        boolean wildcard = attributes.has(WILDCARD);
+        int quota = attributes.path(QUOTA).asInt(LiteBinding.DEFAULT_QUOTA);
+        return LiteSettings.newBuilder()
+                .setBindTopic(attributes.path(BIND_TOPIC).asText())
+                .setWildcard(wildcard)
+                .setExclusive(!wildcard && attributes.path(MODEL).asText().equals("Exclusive"))
+                .setResetOnTakeover(
+                        Boolean.parseBoolean(attributes.path(RESET_ON_TAKEOVER).asText()))
+                .setResetOnUnsubscribe(Boolean.parseBoolean(
+                        attributes.path(RESET_ON_UNSUBSCRIBE).asText()))
+                .setQuota(quota > 0 ? Math.min(quota, LiteBinding.MAX_QUOTA) : LiteBinding.MAX_QUOTA)
+                .build();
     }
 
     private static boolean flag(ConfigFields fields, String key, String value) {

@@ -3,6 +3,7 @@ package io.raftmq.rocketmq.grpc;
 import static io.raftmq.rocketmq.grpc.Fixture.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.raftmq.rocketmq.Broker;
 import java.io.ByteArrayOutputStream;
@@ -18,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
+import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
@@ -34,6 +37,8 @@ import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageRequestMode;
+import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -60,10 +65,8 @@ class MigrationSourceTest {
         return Arrays.stream(System.getProperty("rocketmq.sources").split(",")).map(Path::of);
     }
 
-    @ParameterizedTest
-    @MethodSource("sources")
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void nothingIsLeftBehind(Path jars, @TempDir Path dir) throws Exception {
+    @BeforeEach
+    void loadTool() throws Exception {
         List<URL> libraries = new ArrayList<>();
         try (var files = Files.newDirectoryStream(Broker.lib())) {
             for (Path file : files) {
@@ -71,6 +74,12 @@ class MigrationSourceTest {
             }
         }
         tool = new URLClassLoader(libraries.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
+    @ParameterizedTest
+    @MethodSource("sources")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void nothingIsLeftBehind(Path jars, @TempDir Path dir) throws Exception {
         try (RealRocketMq source = new RealRocketMq(jars, dir);
                 Broker cluster = Broker.start("migration-" + jars.getFileName(), 1)) {
             raftMq = cluster;
@@ -92,6 +101,70 @@ class MigrationSourceTest {
         } finally {
             producer.shutdown();
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("sources")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void liteConsumersContinue(Path jars, @TempDir Path dir) throws Exception {
+        assumeFalse(jars.getFileName().toString().matches("(4|5\\.[0-4])\\..*"), "it has no lite topics");
+        try (RealRocketMq source = new RealRocketMq(jars, dir);
+                Broker cluster = Broker.start("lite-migration-" + jars.getFileName(), 1)) {
+            raftMq = cluster;
+            source.start("enableLmq=true", "enableMultiDispatch=true");
+            startProducer();
+            TopicConfig parent = new TopicConfig("chat", 3, 3, 6);
+            parent.setAttributes(Map.of("+message.type", "LITE", "+lite.topic.expiration", "60"));
+            api().createTopic(RealRocketMq.BROKER, "TBW102", parent, TIMEOUT_MS);
+            SubscriptionGroupConfig group = new SubscriptionGroupConfig();
+            group.setGroupName("web");
+            group.setConsumeMessageOrderly(true);
+            group.setAttributes(Map.of("+lite.bind.topic", "chat"));
+            api().createSubscriptionGroup(RealRocketMq.BROKER, group, TIMEOUT_MS);
+            source.startProxy();
+            sendLite("a0", "a1", "b0", "c0");
+            consumeLite(RealRocketMq.PROXY, 3, "a", "b");
+            sendLite("a2", "a3", "a4", "a5", "b1");
+            mirror();
+            assertThat(refusal("verify")).contains("group web has not moved in topic chat");
+            assertThat(migrate("group web")).contains("for grpc clients");
+
+            assertThat(consumeLite(raftMq.values("grpc").get(0), 6, "a", "b", "c"))
+                    .containsExactlyInAnyOrder("a2", "a3", "a4", "a5", "b1", "c0")
+                    .containsSubsequence("a2", "a3", "a4", "a5");
+            assertThat(migrate("verify")).contains("RocketMQ may be switched off");
+        } finally {
+            producer.shutdown();
+        }
+    }
+
+    /** A body's first letter is its lite topic. The producer takes the queues in turn. */
+    private void sendLite(String... bodies) throws Exception {
+        for (String body : bodies) {
+            Message message = message("chat", body);
+            message.getProperties().put("__LITE_TOPIC", body.substring(0, 1));
+            producer.send(message);
+        }
+    }
+
+    private static List<String> consumeLite(String endpoint, int count, String... names) throws Exception {
+        List<String> bodies = new CopyOnWriteArrayList<>();
+        try (var consumer = Fixture.PROVIDER
+                .newLitePushConsumerBuilder()
+                .setClientConfiguration(configuration(endpoint))
+                .setConsumerGroup("web")
+                .bindTopic("chat")
+                .setMessageListener(message -> {
+                    bodies.add(Fixture.body(message));
+                    return ConsumeResult.SUCCESS;
+                })
+                .build()) {
+            for (String name : names) {
+                consumer.subscribeLite(name);
+            }
+            await("lite messages at " + endpoint, () -> bodies.size() >= count);
+        }
+        return bodies;
     }
 
     private void pullGroup() throws Exception {
@@ -200,14 +273,18 @@ class MigrationSourceTest {
                 .contains("\"queue\":\"broker-a:1\",\"partition\":1,\"from\":0,\"sourceMessages\":2,\"copies\":2");
     }
 
+    private static ClientConfiguration configuration(String endpoint) {
+        return ClientConfiguration.newBuilder()
+                .setEndpoints(endpoint)
+                .enableSsl(false)
+                .setRequestTimeout(Duration.ofMillis(TIMEOUT_MS))
+                .build();
+    }
+
     private static SimpleConsumer grpcConsumer(String endpoint) throws Exception {
         return Fixture.PROVIDER
                 .newSimpleConsumerBuilder()
-                .setClientConfiguration(ClientConfiguration.newBuilder()
-                        .setEndpoints(endpoint)
-                        .enableSsl(false)
-                        .setRequestTimeout(Duration.ofMillis(TIMEOUT_MS))
-                        .build())
+                .setClientConfiguration(configuration(endpoint))
                 .setConsumerGroup("shipping")
                 .setAwaitDuration(Duration.ofSeconds(5))
                 .setSubscriptionExpressions(Map.of("events", new FilterExpression("paid")))

@@ -28,7 +28,8 @@ public final class RealRocketMq implements AutoCloseable {
         return !jars.getFileName().toString().startsWith("4.");
     }
 
-    public void start() throws Exception {
+    /** @param more further lines for the broker's settings */
+    public void start(String... more) throws Exception {
         for (int port : List.of(21876, 21911, 21881)) {
             new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close(); // fails if another program has it
         }
@@ -55,7 +56,7 @@ public final class RealRocketMq implements AutoCloseable {
         recallMessageEnable=true
         transactionCheckInterval=3600000
         messageDelayLevel=1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h 12h 1d
-        """.formatted(NAME_SERVER));
+        """.formatted(NAME_SERVER) + String.join("\n", more));
     }
 
     public void startProxy() throws Exception {
