@@ -297,6 +297,39 @@ class LiteProtocolTest {
     }
 
     @Test
+    void aClassicSendToAnAutoCreatedTopicIsDeliveredOnceThatIsAParent() throws Exception {
+        String early = name + "early";
+        RemotingRequests classic = new RemotingRequests(early, early, early, 1);
+        List<String> names = List.of("a", "b", "c", "d");
+        gateway.createUser("creator", true, User.Grants.NONE);
+        try (RemotingProbe remoting = new RemotingProbe(gateway.node.rocketMq().brokerAddress(), "creator")) {
+            assertThat(remoting.ask(classic.of(10, "defaultTopicQueueNums", "4"))
+                            .code())
+                    .isZero();
+            for (String each : names) {
+                var fresh = RemotingSamples.properties(LiteTopics.PROPERTY, each);
+                assertThat(remoting.ask(classic.of(10, "properties", fresh)).code())
+                        .isZero();
+                var forwarded = RemotingSamples.properties(LiteTopics.PROPERTY, each, "MAX_OFFSET", "7");
+                assertThat(remoting.ask(classic.of(10, "properties", forwarded)).number("queueId"))
+                        .isZero();
+            }
+        }
+        assertThat(gateway.image().topic(early).orElseThrow().partitions()).isGreaterThan(1);
+        gateway.admin().setLiteTopics(early, true);
+        gateway.admin().alterLiteSettings(early, LiteGroupSettings.boundTo(early));
+
+        GrpcRequests consumer = new GrpcRequests(early, early);
+        for (String each : names) {
+            assertThat(code(consumer.sync(LiteSubscriptionAction.PARTIAL_ADD, each)))
+                    .isEqualTo(Code.OK);
+            assertThat(probe.receive(consumer.receive()))
+                    .map(message -> message.getSystemProperties().getLiteTopic())
+                    .containsExactly(each);
+        }
+    }
+
+    @Test
     void namesAreWithinTheClientsNamespace() throws Exception {
         send("a", "outside");
         create("prod%" + name);

@@ -110,7 +110,8 @@ public final class MessageSender {
                         : CompletableFuture.completedFuture(result));
     }
 
-    private static void checkLiteTopics(Send send) {
+    /** Refuses what no subscriber would get. Sends to a parent are always checked. */
+    public static void checkLiteTopics(Send send) {
         for (MessageRecord message : send.messages()) {
             String problem = LiteTopics.sendProblem(
                     message.messageGroup(), send.partition(), send.topic().firstPartitions());

@@ -124,14 +124,19 @@ final class SendHandler implements CommandHandler {
         int partition = anyQueue ? ThreadLocalRandom.current().nextInt(topic.writeQueues()) : header.queueId();
         TransactionTerms terms = HalfMessages.terms(
                 header, () -> context.node().defaults().firstCheck(settings), settings.checkInterval());
+        List<SentMessage> messages = header.batch()
+                ? BatchProperties.copy(header.properties(), SentMessage.readBatch(body))
+                : List.of(new SentMessage(header.flag(), body, header.properties()));
+        boolean lite = LiteSends.setMessageGroups(topic, messages);
         Send sent = LiteSends.route(
                 new Send(
                         topic,
                         partition,
-                        records(exchange, header, topic, body, terms != null),
+                        records(exchange, header, topic, messages, terms != null),
                         terms,
                         exchange.user(),
                         exchange.connection().clientId()),
+                lite,
                 exchange.image());
         IgnoredProperties.report(
                 context.node(),
@@ -164,10 +169,8 @@ final class SendHandler implements CommandHandler {
                 context.writerFor(exchange), (stored, writer) -> response(exchange, header, send, stored, writer));
     }
 
-    private List<MessageRecord> records(Exchange exchange, SendHeader header, Topic topic, byte[] body, boolean half) {
-        List<SentMessage> sent = header.batch()
-                ? BatchProperties.copy(header.properties(), SentMessage.readBatch(body))
-                : List.of(new SentMessage(header.flag(), body, header.properties()));
+    private List<MessageRecord> records(
+            Exchange exchange, SendHeader header, Topic topic, List<SentMessage> sent, boolean half) {
         var envelope = new MessageFields.Envelope(
                 header.bornMs(), exchange.connection().address(), header.reconsumeTimes(), half);
         long now = context.node().clockMs();
@@ -182,7 +185,6 @@ final class SendHandler implements CommandHandler {
             if (SystemTopic.groupOf(header.topic()) != null) {
                 MessageFields.suspendDedupeKey(message.properties());
             }
-            LiteSends.setMessageGroup(topic, message.properties());
             MessageRecord record = MessageFields.toRecord(message, envelope, settings.delays(), now);
             if (header.batch() && BatchKind.of(record).isHeld()) {
                 throw new RefusedException(ResponseCode.MESSAGE_ILLEGAL, "a batch cannot contain delayed messages");
