@@ -111,7 +111,8 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
             case "lite.topic.expiration" ->
                 fields.require(
                         value.matches("-1|0|"),
-                        "lite.topic.expiration must be -1, because a lite topic lasts as long as its messages; set their retention with reserve.time");
+                        "leave out lite.topic.expiration, or set it to -1: idle lite topics are not limited here, and end when retention removes their messages."
+                                + " reserve.time shortens that, but for the messages of active ones too");
             case "backlog.limit" -> {
                 fields.require(
                         value.matches("[1-9][0-9]{0,17}|-1|"),

@@ -40,11 +40,18 @@ class DeclarationsTest {
                 "'attributes':'+reserve.time=3d'",
                 "'attributes':'+reserve.time'",
                 "'attributes':'+reserve.time=1,-reserve.time'",
-                "'attributes':'+lite.topic.expiration=60'",
                 "'attributes':'+unknown=1'"
             })
     void aTopicFieldThatCannotBeHonouredIsRefused(String field) {
         assertThatThrownBy(() -> TopicDeclaration.read(config(field), 1, 4)).isInstanceOf(RefusedException.class);
+    }
+
+    @Test
+    void theRefusalOfALiteExpirationSaysWhatToDo() throws Exception {
+        var parent = config("'attributes':'+message.type=LITE,+lite.topic.expiration=60'");
+        assertThatThrownBy(() -> TopicDeclaration.read(parent, 1, 5))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContainingAll("leave out lite.topic.expiration", "active ones too");
     }
 
     @ParameterizedTest
