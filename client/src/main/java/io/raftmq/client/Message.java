@@ -24,7 +24,8 @@ public final class Message {
     /** The property that holds the {@link #timerKey}. Consumers can read it. */
     public static final String TIMER_KEY = "raftmq.timer-key";
 
-    // The public API cannot use the wire package, whose TimerKeys and LiteTopics have the broker's form of these rules.
+    // The public API and the wire package cannot use each other. MessageRulesTest keeps their forms of these rules
+    // equal.
     private static final String TIMER_STORED = "raftmq.timer-stored";
     private static final String CANCEL_TIMER = "raftmq.cancel-timer";
     private static final String LITE_TOPIC = "__LITE_TOPIC";

@@ -60,23 +60,6 @@ public final class DeniedOrigins {
     private static MessageRecord marked(MessageRecord copy, SortedSet<String> denied) {
         Map<String, String> properties = new LinkedHashMap<>(copy.properties());
         properties.put(PROPERTY, String.join(",", denied));
-        return new MessageRecord(
-                copy.attributes(),
-                copy.bornMs(),
-                copy.body(),
-                copy.tag(),
-                copy.keys(),
-                copy.messageGroup(),
-                copy.uniqueId(),
-                properties,
-                copy.flag(),
-                copy.bornHost(),
-                copy.deliverAtMs(),
-                copy.delayLevel(),
-                copy.priority(),
-                copy.transactionId(),
-                copy.reconsumeTimes(),
-                copy.ttlMs(),
-                copy.delayMs());
+        return copy.withProperties(properties);
     }
 }

@@ -26,7 +26,7 @@ public final class RaftMqHeaders {
     /** For sending: the key under which the message is stored only once. */
     public static final String DEDUPE_KEY = Message.DEDUPE_KEY;
     /** For sending: the key under which a delayed message replaces a pending one, and can be cancelled. */
-    public static final String TIMER_KEY = "raftmq.timer-key";
+    public static final String TIMER_KEY = Message.TIMER_KEY;
     /** For sending: the delay, as a {@code Duration} or text such as {@code 30s}. */
     public static final String DELAY = "raftmq_delay";
     /** For sending: one of RocketMQ's 18 delay levels. */

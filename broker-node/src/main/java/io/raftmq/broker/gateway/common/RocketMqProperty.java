@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.common;
 
 import io.raftmq.broker.filter.StoredProperties;
+import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.client.wire.MessageTraits;
 import java.util.Arrays;
 import java.util.List;
@@ -16,7 +17,7 @@ public enum RocketMqProperty {
     UNIQUE_ID(Handling.HONORED, "UNIQ_KEY"),
     MESSAGE_GROUP(Handling.HONORED, "__SHARDINGKEY"),
     PRIORITY(Handling.HONORED, StoredProperties.PRIORITY),
-    LITE_TOPIC(Handling.HONORED, "__LITE_TOPIC"),
+    LITE_TOPIC(Handling.HONORED, LiteTopics.PROPERTY),
     DELAY_LEVEL(Handling.HONORED, "DELAY"),
     TIMER_DELAY(Handling.HONORED, "TIMER_DELAY_SEC TIMER_DELAY_MS"),
     TIMER_DUE(Handling.HONORED, "TIMER_DELIVER_MS"),

@@ -142,7 +142,7 @@ public final class GroupActions {
         GroupSettings now = described.settings();
         Function<@Nullable Duration, String> duration = value -> value == null ? "" : Durations.format(value);
         String defaults = Objects.toString(now.defaults(), "");
-        if (!GroupPages.isRetriedByBroker(described)) {
+        if (!GroupSetup.isRetriedByBroker(described)) {
             return ALTER_RETENTION.button(
                     "group",
                     group,

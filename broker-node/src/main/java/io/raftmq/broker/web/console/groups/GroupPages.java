@@ -2,7 +2,6 @@ package io.raftmq.broker.web.console.groups;
 
 import static io.raftmq.broker.web.console.view.Cell.buttons;
 import static io.raftmq.broker.web.console.view.Cell.code;
-import static io.raftmq.broker.web.console.view.Cell.constant;
 import static io.raftmq.broker.web.console.view.Cell.count;
 import static io.raftmq.broker.web.console.view.Cell.label;
 import static io.raftmq.broker.web.console.view.Cell.rate;
@@ -32,20 +31,16 @@ import io.raftmq.broker.web.http.Need;
 import io.raftmq.broker.web.http.WebRequest;
 import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupDescription;
-import io.raftmq.client.GroupSettings;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
-import io.raftmq.client.ops.Syntax;
 import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.GroupMode;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The list of consumer groups, one group, and its progress in one topic. */
 public final class GroupPages {
@@ -86,7 +81,7 @@ public final class GroupPages {
                     .toList();
             table.row(
                     text(group.name()).to(Links.group(group.name())),
-                    mode(group),
+                    GroupSetup.mode(group),
                     GroupNotices.status(group),
                     text(topics.stream()
                             .limit(3)
@@ -175,7 +170,7 @@ public final class GroupPages {
         }
         page.add(Block.Charts.over(history.group(name), false)).add(topics);
         if (!canaryProperty.isEmpty()) {
-            page.add(canaries(canaries));
+            page.add(GroupSetup.canaries(canaries));
         }
         if (described) {
             LedgerSection.addTo(page, request, cluster, group);
@@ -192,7 +187,8 @@ public final class GroupPages {
                         topic,
                         known.map(found -> found.classic() && hasOffsets ? details.readers(topic) : found.owners())
                                 .orElse(Map.of()))));
-        known.ifPresent(found -> page.add(members(found)).add(settings(group, found, canaryProperty)));
+        known.ifPresent(
+                found -> page.add(GroupSetup.members(found)).add(GroupSetup.settings(group, found, canaryProperty)));
         LiteBindings.addTo(
                 page, name, cluster.image().settingsOf(name).attributes().lite());
         return page;
@@ -257,13 +253,6 @@ public final class GroupPages {
                 .toList();
     }
 
-    /** A group without subscriptions may yet get any mode. */
-    static boolean isRetriedByBroker(GroupDescription group) {
-        return !group.classic()
-                && (group.mode() == GroupDescription.Mode.SHARED
-                        || group.subscriptions().isEmpty());
-    }
-
     private static Table progress(
             ClusterStats cluster, String group, String topic, Map<TopicPartition, String> owners) {
         Table table = new Table(
@@ -290,74 +279,6 @@ public final class GroupPages {
                     rate(each.rates().messagesOut()));
         }
         return table;
-    }
-
-    private static Table canaries(GroupCanaries of) {
-        Table table = new Table(
-                "canaries", "group.canaries", "group.noCanaries", "col.topic", "group.filter", "group.members");
-        of.canaries()
-                .forEach(canary -> table.row(
-                        text(canary.topic()),
-                        code(canary.filter()),
-                        canary.members().isEmpty()
-                                ? label("group.canaryLeft")
-                                : text(String.join(", ", canary.members()))));
-        return table;
-    }
-
-    private static Table members(GroupDescription group) {
-        Table table = new Table("members", "group.members", "group.noMembers", "col.id");
-        group.members().forEach(member -> table.row(text(member)));
-        return table;
-    }
-
-    private static Block settings(GroupStats group, GroupDescription described, String canaryProperty) {
-        GroupSettings settings = described.settings();
-        Block.Facts facts = Block.Facts.titled("settings", "col.settings").and("col.mode", mode(group));
-        if (!canaryProperty.isEmpty()) {
-            facts.and("group.canaryProperty", code(canaryProperty));
-        }
-        if (settings.defaults() != null) {
-            facts.and("group.defaults", text(settings.defaults()));
-        }
-        if (!isRetriedByBroker(described)) {
-            facts.and("group.retries", label("group.retriedByClients"));
-            return described.mode() == GroupDescription.Mode.BROADCAST
-                    ? facts
-                    : facts.and("group.deadLetterRetention", duration(settings.deadLetterRetention()));
-        }
-        return facts.and("group.retry", code(Syntax.shortText(settings.retry())))
-                .and("group.maxAttempts", text(settings.maxAttempts()))
-                .and(
-                        "group.whenExhausted",
-                        label(
-                                settings.whenExhausted() == GroupSettings.WhenExhausted.BLOCK
-                                        ? "group.retryForever"
-                                        : "nav.deadLetters"))
-                .and("group.consumeTimeout", duration(settings.consumeTimeout()))
-                .and("group.deadLetterRetention", duration(settings.deadLetterRetention()))
-                .and(
-                        "group.expiredTo",
-                        label(
-                                settings.expiredTo() == GroupSettings.ExpiredTo.DEAD_LETTER
-                                        ? "nav.deadLetters"
-                                        : "group.dropped"));
-    }
-
-    private static Cell duration(@Nullable Duration value) {
-        return value == null ? Cell.NONE : seconds(value.toMillis() / 1_000.0);
-    }
-
-    private static Cell mode(GroupStats group) {
-        return group.registration()
-                .map(found -> found.classic()
-                        ? label(
-                                found.mode() == GroupMode.BROADCAST
-                                        ? "group.classicBroadcast"
-                                        : "group.classicClustering")
-                        : constant(found.mode()))
-                .orElse(label("group.pull"))
-                .asBadge(Tone.PLAIN);
     }
 
     private static Cell deadLetters(GroupStats group) {
