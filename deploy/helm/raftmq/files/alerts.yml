@@ -213,6 +213,16 @@ groups:
             Its lag exceeds the topic's retention or the disk's capacity. Increase retention ("raftmq topic alter"),
             or consume faster. Delete the group if it is unused. See docs/operations/disk-space.md.
 
+      - alert: RaftmqLiteTopicsAbandoned
+        expr: increase(raftmq_lite_abandoned_messages_total[30m]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A lite consumer went silent, and left messages without a subscriber
+          description: >-
+            They wait until another consumer subscribes, or retention ends. The log of {{ $labels.instance }} names the group,
+            the consumer and lite topics ("went silent"). See docs/reference/lite-groups.md.
+
       - alert: RaftmqClientsRefused
         expr: increase(raftmq_hidden_refusals_total{kind!~"quota|unavailable"}[2m]) > 0
         for: 5m

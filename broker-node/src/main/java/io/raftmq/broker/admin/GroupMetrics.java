@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +44,11 @@ final class GroupMetrics {
                 "Messages lost to retention, disk pressure or corruption before the group consumed them",
                 groups,
                 skipped::of);
+        to.counter(
+                "raftmq_lite_abandoned_messages",
+                "Unconsumed messages of lite topics whose last subscriber went silent",
+                Map.of(Labels.EMPTY, node.counters().abandonedLiteMessages()),
+                LongAdder::sum);
 
         Map<String, Long> assigned = new TreeMap<>();
         Map<String, Long> leaving = new TreeMap<>();

@@ -21,6 +21,7 @@ public final class BrokerCounters {
     private final StoryCounters stories = new StoryCounters();
     private final RetryCounters retries = new RetryCounters();
     private final SkippedMessages skipped = new SkippedMessages();
+    private final LongAdder abandonedLiteMessages = new LongAdder();
     private final EarlyDeletions earlyDeletions = new EarlyDeletions();
     private final LongAdder storedMessages = new LongAdder();
     private final LongAdder storedBytes = new LongAdder();
@@ -122,6 +123,11 @@ public final class BrokerCounters {
     /** What groups lost to retention. */
     public SkippedMessages skipped() {
         return skipped;
+    }
+
+    /** The messages of lite topics whose last subscriber went silent. */
+    public LongAdder abandonedLiteMessages() {
+        return abandonedLiteMessages;
     }
 
     public EarlyDeletions earlyDeletions() {

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
+import io.raftmq.broker.partition.result.ExpiredMember;
 import io.raftmq.broker.partition.result.Received;
 import io.raftmq.broker.partition.result.Received.LeasedRun;
 import io.raftmq.client.wire.ErrorCode;
@@ -253,6 +254,23 @@ class LiteSubscriptionsTest {
     }
 
     @Test
+    void aSilentMemberIsReportedOnceWithTheMessagesThatNobodyElseGets() {
+        apply(sync("crashed", ADD, "own", "shared", "empty"));
+        apply(sync("idle", ADD, "unused"));
+        send("own");
+        receive("crashed");
+        send("own", "shared", "unsubscribed");
+        assertThat(sweepAfter(0)).isEmpty();
+        apply(sync("alive", ADD, "shared"));
+
+        assertThat(sweepAfter(180_000))
+                .singleElement()
+                .extracting(ExpiredMember::member, ExpiredMember::liteTopics, ExpiredMember::messages)
+                .containsExactly("crashed", List.of("own"), 2L);
+        assertThat(sweepAfter(1)).isEmpty();
+    }
+
+    @Test
     void aRetryIsOnlyForASubscriberAlsoAsADeadLetterBeyondRetention() {
         send("a");
         apply(sync("one", ADD, "a"));
@@ -439,10 +457,11 @@ class LiteSubscriptionsTest {
         return offsets;
     }
 
-    private void sweepAfter(long ms) {
+    private List<ExpiredMember> sweepAfter(long ms) {
         p.now += ms;
-        p.leader.lite().sweep(p.now);
+        List<ExpiredMember> expired = p.leader.lite().sweep(p.now);
         p.commitAll();
+        return expired;
     }
 
     private void trimAll() {

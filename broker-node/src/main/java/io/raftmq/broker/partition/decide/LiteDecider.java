@@ -8,6 +8,7 @@ import io.raftmq.broker.partition.format.PartitionRecord.ChangeVisibility;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;
+import io.raftmq.broker.partition.result.ExpiredMember;
 import io.raftmq.broker.partition.state.LiteState;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
@@ -57,14 +58,15 @@ public final class LiteDecider {
         opener.index(nowMs);
     }
 
-    /** To be called with each retention check. */
-    public void sweep(long nowMs) {
+    /** To be called with each retention check. Returns the expired members that leave messages behind. */
+    public List<ExpiredMember> sweep(long nowMs) {
         if (pipeline.view().head.indexesLite() && pipeline.refused() == null) {
             long time = pipeline.time(nowMs);
             forgetRemovals(time);
             opener.index(time);
-            sweep.run(time);
+            return sweep.run(time);
         }
+        return List.of();
     }
 
     /** INVALID_ARGUMENT, WRONG_GROUP_MODE, FEATURE_LEVEL, NOT_READY, BUSY, and a lasting QUOTA_EXCEEDED. */

@@ -6,9 +6,11 @@ import io.raftmq.broker.partition.model.deadletter.DeadReason;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.lite.LiteSubscription;
+import io.raftmq.broker.partition.result.ExpiredMember;
 import io.raftmq.broker.partition.state.LiteReady;
 import io.raftmq.broker.partition.state.LiteSubscriptions;
 import io.raftmq.broker.partition.state.PartitionState;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,17 +60,19 @@ final class LiteSweep {
         }
     }
 
-    void run(long time) {
+    List<ExpiredMember> run(long time) {
+        List<ExpiredMember> expired = new ArrayList<>();
         PartitionState view = pipeline.view();
         for (ConsumerGroup known : view.groups.all()) {
             if (known.isLite() && pipeline.refused() == null) {
                 ConsumerGroup group = Objects.requireNonNull(view.groups.find(known.number(), view.head.logStart()));
                 Progress progress = groups.computeIfAbsent(group, absent -> new Progress(time));
                 setUnattended(group, time - progress.anyHeardMs >= SILENT_MS);
-                removeSilent(group.number(), progress, time);
+                removeSilent(group, progress, time, expired);
                 buryAbandoned(group, progress, time);
             }
         }
+        return expired;
     }
 
     private void setUnattended(ConsumerGroup group, boolean unattended) {
@@ -78,19 +82,22 @@ final class LiteSweep {
         }
     }
 
-    private void removeSilent(int group, Progress progress, long time) {
+    private void removeSilent(ConsumerGroup group, Progress progress, long time, List<ExpiredMember> expired) {
         LiteSubscriptions subscriptions = pipeline.view().lite.subscriptions;
-        List<String> page = subscriptions.members(group, progress.afterMember, PAGE);
+        List<String> page = subscriptions.members(group.number(), progress.afterMember, PAGE);
         int removed = 0;
         for (String member : page) {
             if (removed >= MAX_REMOVALS) {
                 return;
             }
             if (time - progress.heardMs.computeIfAbsent(member, first -> time) >= SILENT_MS) {
-                for (LiteSubscription each : subscriptions.of(group, member)) {
-                    pipeline.append(new SubscribeLite(group, member, each.name(), LiteRecord.Change.REMOVE), time);
-                    removed++;
+                List<LiteSubscription> ended = subscriptions.of(group.number(), member);
+                for (LiteSubscription each : ended) {
+                    pipeline.append(
+                            new SubscribeLite(group.number(), member, each.name(), LiteRecord.Change.REMOVE), time);
                 }
+                removed += ended.size();
+                noteWaiting(group, member, ended, expired);
             }
             progress.afterMember = member;
         }
@@ -98,8 +105,32 @@ final class LiteSweep {
             progress.afterMember = "";
             progress.heardMs
                     .entrySet()
-                    .removeIf(heard ->
-                            time - heard.getValue() >= SILENT_MS && !subscriptions.hasMember(group, heard.getKey()));
+                    .removeIf(heard -> time - heard.getValue() >= SILENT_MS
+                            && !subscriptions.hasMember(group.number(), heard.getKey()));
+        }
+    }
+
+    private void noteWaiting(
+            ConsumerGroup group, String member, List<LiteSubscription> ended, List<ExpiredMember> expired) {
+        PartitionState view = pipeline.view();
+        List<String> names = new ArrayList<>();
+        long messages = 0;
+        for (LiteSubscription each : ended) {
+            long lane = each.lane();
+            if (!each.evicted()
+                    && view.lite.subscriptions.subscribers(group.number(), lane).isEmpty()) {
+                long waiting = view.lite.index.count(lane, view.lite.position(group, lane), view.head.endOffset())
+                        + group.lanes().runs(lane).stream()
+                                .mapToLong(Run::count)
+                                .sum();
+                if (waiting > 0) {
+                    names.add(each.name());
+                    messages += waiting;
+                }
+            }
+        }
+        if (messages > 0) {
+            expired.add(new ExpiredMember(group.name(), member, names, messages));
         }
     }
 

@@ -21,6 +21,7 @@ import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
+import io.raftmq.broker.partition.result.ExpiredMember;
 import io.raftmq.broker.partition.result.PendingExpiry;
 import io.raftmq.broker.partition.result.Portion;
 import io.raftmq.broker.partition.result.Trimmed;
@@ -251,7 +252,7 @@ public final class LeaderContext {
     void applyRetention(Retention retention, Predicate<String> subscribes, Supplier<Map<String, Long>> subscribers) {
         trim(retention, subscribes, subscribers);
         leader().decideForgetProducers(nowMs());
-        leader().lite().sweep(nowMs());
+        leader().lite().sweep(nowMs()).forEach(this::report);
         boolean heardOfAll = services.monotonicNanos().getAsLong() - leadsSinceNanos > HEARD_OF_ALL_NANOS;
         List<String> dormant = leader().decideDormancy(heardOfAll, nowMs());
         if (lastImage != null) {
@@ -265,6 +266,16 @@ public final class LeaderContext {
         archiveCarry.begin(this, false);
         markChunksDead();
         leader().decideForgetDecisions(nowMs());
+    }
+
+    private void report(ExpiredMember expired) {
+        services.counters().abandonedLiteMessages().add(expired.messages());
+        LOG.warn(
+                "consumer {} of group {} went silent; unconsumed messages now without a subscriber: {}, in lite topics such as {}",
+                expired.member(),
+                expired.group(),
+                expired.messages(),
+                expired.liteTopics().stream().limit(10).toList());
     }
 
     /** Goes on at once after a trim that stopped short: at one step per check, many waiting retries would delay retention by hours. */
