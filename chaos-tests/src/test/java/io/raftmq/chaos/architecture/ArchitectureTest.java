@@ -22,6 +22,8 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The dependency rules of all modules, by package prefix. ARCHITECTURE.md gives their reasons. */
@@ -51,15 +53,29 @@ final class ArchitectureTest {
         }
     };
 
+    /** A package pattern would do, but ArchUnit compiles it again for every dependency. */
+    private static final SliceAssignment EACH_PACKAGE_TREE = new SliceAssignment() {
+        private final Pattern tree = Pattern.compile("io\\.raftmq\\.(?!store\\.)\\w+\\.\\w+");
+
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            Matcher name = tree.matcher(type.getPackageName());
+            return name.lookingAt() ? SliceIdentifier.of(name.group()) : SliceIdentifier.ignore();
+        }
+
+        @Override
+        public String getDescription() {
+            return "each package tree outside the store";
+        }
+    };
+
     @ArchTest
     static final ArchRule NO_PACKAGE_CYCLES =
             slices().assignedFrom(EACH_PACKAGE).should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule NO_CYCLES_BETWEEN_PACKAGE_TREES = slices().matching("io.raftmq.(*).(*)..")
-            .that(describe("are not the store's", slice -> !slice.getNamePart(1).equals("store")))
-            .should()
-            .beFreeOfCycles();
+    static final ArchRule NO_CYCLES_BETWEEN_PACKAGE_TREES =
+            slices().assignedFrom(EACH_PACKAGE_TREE).should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule MODULES = CompositeArchRule.of(layers("", "chaos..", "broker..", "meta..", "store.."))
