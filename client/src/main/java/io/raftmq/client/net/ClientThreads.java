@@ -9,7 +9,6 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.HashedWheelTimer;
 import io.netty.util.Timeout;
 import io.netty.util.TimerTask;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -26,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of one client, all daemons: one event loop for all sockets, one wheel timer for all timeouts and pauses,
+ * The threads of one client, all daemons: one event loop for all sockets, one timer for all timeouts and pauses,
  * one that decodes what consumers receive, one that looks host names up while there is need, and the callback threads, the
  * only ones that run an application's code for futures.
  */
@@ -35,12 +34,11 @@ public final class ClientThreads implements AutoCloseable {
     /** Linux's own way to wait for sockets, where there is one: fewer calls a frame, and none of a selector's locks. */
     private static final boolean EPOLL = Epoll.isAvailable();
 
-    private static final int TICK_MS = 10;
     private static final int CLOSE_WAIT_SECONDS = 5;
 
     private final String owner;
     private final EventLoopGroup loops;
-    private final HashedWheelTimer timer;
+    private final TickTimer timer;
     private final ExecutorService callbacks;
     private final ExecutorService decoding;
     private final HostNames names = new HostNames();
@@ -49,8 +47,6 @@ public final class ClientThreads implements AutoCloseable {
     /** True on the callback threads. */
     private final ThreadLocal<Boolean> calling = ThreadLocal.withInitial(() -> false);
 
-    private volatile boolean closing;
-
     /** @param owner begins the log lines */
     public ClientThreads(String owner, int callbackThreads) {
         this.owner = owner;
@@ -58,8 +54,7 @@ public final class ClientThreads implements AutoCloseable {
                 1,
                 new DefaultThreadFactory("raftmq-client-net", true),
                 EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
-        timer = new HashedWheelTimer(
-                new DefaultThreadFactory("raftmq-client-timer", true), TICK_MS, TimeUnit.MILLISECONDS, 512);
+        timer = new TickTimer(daemons("raftmq-client-timer"));
         // Its queue holds at most a task for each batch on its way, and those are bounded by the producers' buffers.
         ThreadFactory callers = daemons("raftmq-client-callback");
         callbacks = pool(
@@ -125,14 +120,11 @@ public final class ClientThreads implements AutoCloseable {
     }
 
     private @Nullable Timeout begin(TimerTask task, Duration delay) {
-        Timeout timeout;
         try {
-            timeout = timer.newTimeout(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            return timer.newTimeout(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (IllegalStateException e) {
             return null; // the timer is stopped
         }
-        // The timer may have stopped before it took this one in; what it took in by then is seen to by close().
-        return closing && timeout.cancel() ? null : timeout;
     }
 
     private record Step(Runnable work) implements TimerTask {
@@ -184,7 +176,6 @@ public final class ClientThreads implements AutoCloseable {
     /** Lets queued callbacks run, for a while. */
     @Override
     public void close() {
-        closing = true;
         for (Timeout left : timer.stop()) {
             if (left.task() instanceof Step step) {
                 guarded(step.work).run();
