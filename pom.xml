@@ -104,9 +104,10 @@
     <test.excluded>release</test.excluded>
     <!-- Separates the reports and files of CI jobs that test one module at the same time. -->
     <test.job />
-    <!-- The flags for virtual time; see docs/internals/simulation.md. Identity hash codes and pool sizes must not depend on the host. -->
+    <!-- The flags for virtual time; see docs/internals/simulation.md. Identity hash codes and pool sizes must not depend on the host.
+         The default symbol table is too small for the classes of the broker and all clients. -->
     <simulation.jar>${maven.multiModuleProjectDirectory}/chaos-tests/simulation/target/agent.jar</simulation.jar>
-    <simulation.flags>"-Xbootclasspath/a:${simulation.jar}" "-javaagent:${simulation.jar}" -XX:+UnlockExperimentalVMOptions -XX:hashCode=3 -XX:ActiveProcessorCount=2 -Dsimulation.seed=${simulation.seed} -Dsimulation.epoch=${simulation.epoch} -Dsimulation.trace=${simulation.trace}</simulation.flags>
+    <simulation.flags>"-Xbootclasspath/a:${simulation.jar}" "-javaagent:${simulation.jar}" -XX:+UnlockExperimentalVMOptions -XX:hashCode=3 -XX:SymbolTableSize=524288 -XX:ActiveProcessorCount=2 -Dsimulation.seed=${simulation.seed} -Dsimulation.epoch=${simulation.epoch} -Dsimulation.trace=${simulation.trace}</simulation.flags>
     <!-- The agent reads these before Surefire sets system properties. Empty means its default. -->
     <simulation.seed />
     <simulation.epoch />

@@ -13,6 +13,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
@@ -89,6 +93,23 @@ class SocketsTest {
         assertThat(server.getInputStream().read()).isZero();
         server.close();
         assertThatThrownBy(writer::get).hasCauseInstanceOf(SocketException.class);
+    }
+
+    @Test
+    void aSelectorReportsASocketForAsLongAsItIsReady() throws IOException {
+        try (Selector selector = Selector.open();
+                SocketChannel channel = SocketChannel.open(listener.getLocalSocketAddress());
+                Socket writer = listener.accept()) {
+            channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+            for (int round = 0; round < 2; round++) {
+                writer.getOutputStream().write(new byte[2]);
+                for (int unread = 2; unread > 0; unread--) {
+                    assertThat(selector.select(key -> {}, 60_000)).isOne();
+                    assertThat(channel.read(ByteBuffer.allocate(1))).isOne();
+                }
+                assertThat(selector.selectNow()).isZero();
+            }
+        }
     }
 
     @Test

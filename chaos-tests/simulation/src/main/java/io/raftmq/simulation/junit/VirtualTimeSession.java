@@ -14,6 +14,13 @@ import org.junit.platform.launcher.TestIdentifier;
 
 /** Runs JUnit on virtual time if the agent is installed. The build tool's threads and timeouts around it keep real time. */
 public final class VirtualTimeSession implements LauncherSessionListener, TestExecutionListener {
+    static {
+        if (Agent.isInstalled()) {
+            Linux.enlargeFutexTable();
+            CoreAffinity.install();
+        }
+    }
+
     private boolean entered;
 
     @Override

@@ -28,7 +28,7 @@ final class Endpoint {
 
     final Machine machine;
     final WaitQueue pollers = new WaitQueue();
-    final List<WaitQueue> selectors = new ArrayList<>();
+    final List<Selectors.Interest> interests = new ArrayList<>();
     final Queue<Endpoint> backlog = new ArrayDeque<>(0);
     InetSocketAddress address = new InetSocketAddress(0);
     boolean listening;
@@ -51,6 +51,7 @@ final class Endpoint {
         peer.peer = this;
         listener.backlog.add(peer);
         listener.changed();
+        changed();
     }
 
     Endpoint peer() throws SocketException {
@@ -139,9 +140,10 @@ final class Endpoint {
         shutdown(true, true);
     }
 
+    /** Must accompany every change that can make this socket ready. */
     void changed() {
         pollers.wakeAll();
-        selectors.forEach(WaitQueue::wakeAll);
+        interests.forEach(Selectors.Interest::changed);
     }
 
     private boolean isCut() {

@@ -6,8 +6,8 @@ import io.raftmq.simulation.scheduler.Scheduler;
 import io.raftmq.simulation.scheduler.Task;
 import io.raftmq.simulation.scheduler.WaitQueue;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
@@ -22,10 +22,36 @@ public final class Selectors {
     /** By the descriptors of both the epoll instance and its eventfd. An entry stays until its number is reused. */
     private static final Map<Integer, Epoll> INSTANCES = new HashMap<>();
 
-    private record Interest(int descriptor, Endpoint endpoint, int events) {}
+    /** A socket's registration with one selector. */
+    static final class Interest {
+        private final Epoll epoll;
+        private final int descriptor;
+        private final Endpoint endpoint;
+        private final int events;
+        private boolean candidate;
+
+        private Interest(Epoll epoll, int descriptor, Endpoint endpoint, int events) {
+            this.epoll = epoll;
+            this.descriptor = descriptor;
+            this.endpoint = endpoint;
+            this.events = events;
+        }
+
+        void changed() {
+            if (!candidate) {
+                candidate = true;
+                epoll.candidates.add(this);
+            }
+            epoll.waiters.wakeAll();
+        }
+    }
 
     private static final class Epoll {
-        final Map<Integer, Interest> interests = new LinkedHashMap<>();
+        final Map<Integer, Interest> interests = new HashMap<>();
+
+        /** Those that have changed since they were last found not to be ready. */
+        final ArrayDeque<Interest> candidates = new ArrayDeque<>();
+
         final WaitQueue waiters = new WaitQueue();
         int wakeupDescriptor = -1;
         boolean wokenUp;
@@ -35,10 +61,13 @@ public final class Selectors {
             if (wokenUp) {
                 put(events, count++, wakeupDescriptor, Endpoint.READABLE);
             }
-            for (Interest interest : interests.values()) {
-                int ready = interest.endpoint().readyEvents() & interest.events();
-                if (ready != 0 && count < max) {
-                    put(events, count++, interest.descriptor(), ready);
+            for (int left = candidates.size(); left > 0 && count < max; left--) {
+                Interest interest = candidates.remove();
+                int ready = interest.endpoint.readyEvents() & interest.events;
+                interest.candidate = ready != 0;
+                if (ready != 0) {
+                    put(events, count++, interest.descriptor, ready);
+                    candidates.add(interest);
                 }
             }
             return count;
@@ -65,12 +94,15 @@ public final class Selectors {
         }
         Interest previous = epoll.interests.remove(descriptor);
         if (previous != null) {
-            previous.endpoint().selectors.remove(epoll.waiters);
+            previous.endpoint.interests.remove(previous);
+            epoll.candidates.remove(previous);
         }
         if (operation != EPOLL_CTL_DEL) {
             Endpoint endpoint = Objects.requireNonNull(Sockets.endpoint(descriptor), "not a simulated TCP socket");
-            endpoint.selectors.add(epoll.waiters);
-            epoll.interests.put(descriptor, new Interest(descriptor, endpoint, events));
+            Interest interest = new Interest(epoll, descriptor, endpoint, events);
+            endpoint.interests.add(interest);
+            epoll.interests.put(descriptor, interest);
+            interest.changed();
         }
         return 0;
     }
