@@ -25,20 +25,25 @@ final class BacklogGroups {
     /** By topic and group, when it last had a member. */
     private final Map<String, Map<String, Long>> lastSeen = new HashMap<>();
 
+    private MetadataImage searched = MetadataImage.EMPTY;
+    private List<Subscriber> subscribers = List.of();
+
+    private record Subscriber(String group, String topic) {}
+
     List<MetaRecord> due(MetadataImage image, GroupMembers members, long now) {
         Map<String, Topic> topics = limited.in(image);
         lastSeen.keySet().retainAll(topics.keySet());
         if (topics.isEmpty()) {
             return List.of();
         }
-        members.uses()
-                .forEach((name, use) -> image.group(name).ifPresent(group -> {
-                    for (String topic : group.subscriptions().keySet()) {
-                        if (topics.containsKey(topic)) {
-                            use.lastUse(topic).ifPresent(at -> seenIn(topic).merge(name, at, Math::max));
-                        }
-                    }
-                }));
+        Map<String, SubscriptionUse> uses = members.uses();
+        for (Subscriber subscriber : subscribers(image, topics)) {
+            SubscriptionUse use = uses.get(subscriber.group());
+            if (use != null) {
+                use.lastUse(subscriber.topic())
+                        .ifPresent(at -> seenIn(subscriber.topic()).merge(subscriber.group(), at, Math::max));
+            }
+        }
         List<MetaRecord> records = new ArrayList<>();
         for (Topic topic : topics.values()) {
             List<String> groups = counted(topic, image, now);
@@ -53,6 +58,20 @@ final class BacklogGroups {
             }
         }
         return records;
+    }
+
+    /** Those of the limited topics. The other groups are looked at only after a group or a topic has changed. */
+    @SuppressWarnings("ReferenceEquality") // images share the maps that have not changed
+    private List<Subscriber> subscribers(MetadataImage image, Map<String, Topic> topics) {
+        if (image.groups() != searched.groups() || image.topics() != searched.topics()) {
+            subscribers = image.groups().values().stream()
+                    .flatMap(group -> group.subscriptions().keySet().stream()
+                            .filter(topics::containsKey)
+                            .map(topic -> new Subscriber(group.name(), topic)))
+                    .toList();
+        }
+        searched = image;
+        return subscribers;
     }
 
     /** A classic pull consumer need not announce its topics, so its commits show which ones it still reads. */

@@ -133,8 +133,8 @@ public final class BacklogWatch {
                 || leader.machine().endOffset() - last.getEndOffset() > limit / topic.partitions() / READS_PER_SHARE) {
             read(topic, partition, leader);
         }
-        GroupLag worst = known.worst();
-        return worst.getLag() > limit ? excess(topic, worst) : null;
+        GroupLag worst = known.worstAbove(limit);
+        return worst == null ? null : excess(topic, worst);
     }
 
     private static BacklogExcess excess(Topic topic, GroupLag group) {

@@ -12,8 +12,11 @@ import io.raftmq.meta.model.BacklogLimit;
 import io.raftmq.meta.model.ConsumerGroup;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the lags that count for a backlog limit in one partition, on its loop. */
@@ -27,13 +30,19 @@ final class CountedLags {
                 .lagsOfCommitsSince(
                         leader.nowMs() - BacklogLimit.ABANDONED_AFTER_MS,
                         group -> countsByCommits(group, topic, image));
+        Set<String> unstarted = new HashSet<>();
         for (String group : topic.backlogLimit().groups()) {
             long lag = machine.groups().lag(group);
             if (lag >= 0) {
                 lags.put(group, lag);
-            } else if (before != null && LagRule.of(image, topic.uid(), group).countsUnstarted()) {
-                lags.put(group, sinceSubscription(group, machine, before));
+            } else if (LagRule.of(image, topic.uid(), group).countsUnstarted()) {
+                unstarted.add(group);
             }
+        }
+        if (before != null && !unstarted.isEmpty()) {
+            lags.putAll(sinceSubscription(unstarted, machine, before));
+        }
+        for (String group : topic.backlogLimit().groups()) {
             long passed = leader.leader().classic().passedOffset(group);
             if (passed > 0 && image.group(group).filter(ConsumerGroup::classic).isPresent()) {
                 lags.computeIfPresent(group, (name, all) -> Math.min(all, machine.endOffset() - passed));
@@ -55,11 +64,16 @@ final class CountedLags {
     }
 
     /** A group without a position may be about to start at the end, so the topic's history is not its backlog. */
-    private static long sinceSubscription(String group, PartitionMachine machine, PartitionLags before) {
-        long earlier = before.getGroupsList().stream()
-                .filter(each -> each.getGroup().equals(group))
-                .mapToLong(GroupLag::getLag)
-                .sum();
-        return machine.endOffset() - Math.max(before.getEndOffset() - earlier, machine.logStartOffset());
+    private static Map<String, Long> sinceSubscription(
+            Set<String> groups, PartitionMachine machine, PartitionLags before) {
+        Map<String, Long> earlier =
+                before.getGroupsList().stream().collect(Collectors.toMap(GroupLag::getGroup, GroupLag::getLag));
+        return groups.stream()
+                .collect(Collectors.toMap(
+                        group -> group,
+                        group -> machine.endOffset()
+                                - Math.max(
+                                        before.getEndOffset() - earlier.getOrDefault(group, 0L),
+                                        machine.logStartOffset())));
     }
 }

@@ -18,7 +18,12 @@ final class TopicLags {
 
     private final Map<Integer, Report> reports = new HashMap<>();
     private final Map<String, Long> sums = new HashMap<>();
-    private volatile GroupLag worst = GroupLag.getDefaultInstance();
+
+    /** No sum is greater. While it is within the limit, neither a reading nor a send has to search for the worst group. */
+    private volatile long ceiling;
+
+    /** Null after a change. */
+    private @Nullable GroupLag worst;
 
     synchronized @Nullable PartitionLags of(int partition) {
         Report report = reports.get(partition);
@@ -49,17 +54,41 @@ final class TopicLags {
         if (before.equals(after)) {
             return;
         }
-        before.forEach(group -> sums.merge(group.getGroup(), -group.getLag(), Long::sum));
-        after.forEach(group -> sums.merge(group.getGroup(), group.getLag(), Long::sum));
-        sums.values().removeIf(sum -> sum == 0);
-        worst = sums.entrySet().stream()
-                .max(Map.Entry.comparingByValue())
-                .map(TopicLags::lag)
-                .orElse(GroupLag.getDefaultInstance());
+        before.forEach(group -> add(group.getGroup(), -group.getLag()));
+        long greatest = ceiling;
+        for (GroupLag group : after) {
+            greatest = Math.max(greatest, add(group.getGroup(), group.getLag()));
+        }
+        ceiling = greatest;
+        worst = null;
     }
 
-    /** The group with the greatest sum; a lag of 0 if none lags. */
-    GroupLag worst() {
+    private long add(String group, long lag) {
+        long sum = sums.merge(group, lag, Long::sum);
+        if (sum == 0) {
+            sums.remove(group);
+        }
+        return sum;
+    }
+
+    /** The group with the greatest sum; null unless that is above the limit. */
+    @Nullable
+    GroupLag worstAbove(long limit) {
+        if (ceiling <= limit) {
+            return null;
+        }
+        GroupLag found = worst();
+        return found.getLag() > limit ? found : null;
+    }
+
+    private synchronized GroupLag worst() {
+        if (worst == null) {
+            worst = sums.entrySet().stream()
+                    .max(Map.Entry.comparingByValue())
+                    .map(TopicLags::lag)
+                    .orElse(GroupLag.getDefaultInstance());
+            ceiling = worst.getLag();
+        }
         return worst;
     }
 

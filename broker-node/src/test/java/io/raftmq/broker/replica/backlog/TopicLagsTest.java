@@ -15,7 +15,10 @@ class TopicLagsTest {
         lags.put(report(1, 1, Map.of("even", 6L)), 0);
         assertThat(lags.above(10)).containsExactly(TopicLags.lag(Map.entry("even", 12L)));
         lags.put(report(1, 1, Map.of()), 0);
-        assertThat(lags.worst().getGroup()).isEqualTo("skewed");
+        assertThat(lags.worstAbove(10)).isNull();
+        assertThat(lags.worstAbove(9).getGroup()).isEqualTo("skewed");
+        lags.put(report(1, 1, Map.of("even", 5L)), 0);
+        assertThat(lags.worstAbove(10).getGroup()).isEqualTo("even");
     }
 
     @Test
@@ -23,9 +26,9 @@ class TopicLagsTest {
         lags.put(report(0, 2, Map.of("g", 6L)), 0);
         lags.put(report(0, 1, Map.of()), 1);
         lags.expire(TopicLags.KEPT_NANOS);
-        assertThat(lags.worst().getLag()).isEqualTo(6);
+        assertThat(lags.worstAbove(0).getLag()).isEqualTo(6);
         lags.expire(TopicLags.KEPT_NANOS + 1);
-        assertThat(lags.worst().getLag()).isZero();
+        assertThat(lags.worstAbove(0)).isNull();
     }
 
     private static PartitionLags report(int partition, long term, Map<String, Long> groups) {
