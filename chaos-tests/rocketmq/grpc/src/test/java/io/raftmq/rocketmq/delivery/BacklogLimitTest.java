@@ -47,47 +47,42 @@ import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A topic's backlog limit with real clients. Its promises are about time, so these tests need virtual time. */
-@Execution(ExecutionMode.SAME_THREAD)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+/**
+ * A topic's backlog limit with real clients. Its promises are about time, so these tests need virtual time. They run concurrently,
+ * because an idle cluster costs CPU for every virtual second.
+ */
 class BacklogLimitTest {
     private static final int LIMIT = 10;
     private static final int SETTLE_MS = 2_000;
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private static Broker broker;
+    private static Broker shared;
     private static Site site;
-    private static RaftMqClient client;
-    private static Admin admin;
-    private static Producer producer;
 
+    private Broker broker;
+    private RaftMqClient client;
+    private Admin admin;
+    private Producer producer;
     private String topic = Site.name("limited");
     private String group = Site.name("lagging");
 
     @BeforeAll
     static void start() throws Exception {
         assumeTrue(Simulation.isActive());
-        broker = Broker.start("backlog-limit", 3);
-        site = new Site(broker);
-        client = site.nativeClient();
-        admin = client.admin();
-        producer = client.producer();
+        shared = Broker.start("backlog-limit", 3);
+        site = new Site(shared);
     }
 
     @AfterAll
     static void stop() {
-        try (Broker nodes = broker;
+        try (Broker nodes = shared;
                 Site clients = site) {
-            broker = null;
+            shared = null;
         }
     }
 
@@ -168,7 +163,10 @@ class BacklogLimitTest {
         assertThat(stored()).isEqualTo(LIMIT + 1);
 
         for (String page : List.of("/", "/topics/" + topic, "/groups/" + group)) {
-            await(page, () -> send(request(page)).body().contains(reason));
+            await(page, () -> {
+                Thread.sleep(1_000); // the overview shows three topics, which can be those of other tests
+                return send(request(page)).body().contains(reason);
+            });
         }
         assertThat(send(request("/metrics")).body())
                 .contains("raftmq_backlog_excess_messages{group=\"" + group + "\",topic=\"" + topic + "\"} 1.0");
@@ -360,28 +358,45 @@ class BacklogLimitTest {
     }
 
     @Test
-    @Order(Integer.MAX_VALUE)
     void aNewLeaderGoesOnRefusing() throws Exception {
-        create(3);
-        subscribe().close();
-        exceed(3);
-        int leader = admin.describeCluster().metaLeader();
-        broker.kill(leader);
-        try (Producer waiting = client.producer(ProducerOptions.builder()
-                .deliveryTimeout(Duration.ofSeconds(15))
-                .build())) {
-            IntStream.range(0, 3)
-                    .mapToObj(i -> waiting.sendAsync(message().partition(i).build()))
-                    .toList()
-                    .forEach(sent ->
-                            assertThatThrownBy(sent::join).hasMessageContaining("group " + group + " lags by 11"));
+        try (Broker own = Broker.start("backlog-failover", 3);
+                RaftMqClient ofOwn = RaftMqClient.connect(own.bootstrap())) {
+            use(own, ofOwn);
+            create(3);
+            subscribe().close();
+            exceed(3);
+            broker.kill(admin.describeCluster().metaLeader());
+            try (Producer waiting = client.producer(ProducerOptions.builder()
+                    .deliveryTimeout(Duration.ofSeconds(15))
+                    .build())) {
+                IntStream.range(0, 3)
+                        .mapToObj(i -> waiting.sendAsync(message().partition(i).build()))
+                        .toList()
+                        .forEach(sent ->
+                                assertThatThrownBy(sent::join).hasMessageContaining("group " + group + " lags by 11"));
+            }
+            assertThat(stored()).isEqualTo(LIMIT + 1);
         }
-        assertThat(stored()).isEqualTo(LIMIT + 1);
+    }
+
+    @BeforeEach
+    void useSharedCluster() {
+        use(shared, site.nativeClient());
     }
 
     @AfterEach
     void deleteTopic() {
-        admin.deleteTopic(topic);
+        if (broker.equals(shared)) {
+            producer.close();
+            admin.deleteTopic(topic);
+        }
+    }
+
+    private void use(Broker cluster, RaftMqClient connected) {
+        broker = cluster;
+        client = connected;
+        admin = client.admin();
+        producer = client.producer();
     }
 
     private void create(int partitions) {
