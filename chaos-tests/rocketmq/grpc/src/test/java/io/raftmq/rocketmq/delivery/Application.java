@@ -1,21 +1,29 @@
 package io.raftmq.rocketmq.delivery;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
+import io.raftmq.rocketmq.grpc.Fixture;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** One consumer group that goes through every event of an application's life, in a seeded order, with traffic after each change. */
 final class Application implements AutoCloseable {
     /** More than the leader kills and a failed first attempt can use up. */
     private static final int RETRIES = 6;
+
+    private static final String MARKED = "marked";
 
     enum Event {
         SCALE,
@@ -61,12 +69,17 @@ final class Application implements AutoCloseable {
     void live(Runnable afterEvent) throws Exception {
         List<Event> events = new ArrayList<>(List.of(Event.values()));
         Collections.shuffle(events, random);
-        addMember();
+        if (Site.LAST_RELEASE) {
+            addMember();
+        } else {
+            startWithCanary();
+        }
         for (Event event : events) {
             System.out.println(Instant.now() + " " + group.name() + ": " + event);
             apply(event);
             afterEvent.run();
         }
+        markedTraffic();
         checker.awaitSettled();
         checker.checkDeadLetters();
         System.out.println(checker);
@@ -124,6 +137,33 @@ final class Application implements AutoCloseable {
         }
     }
 
+    /** The canary comes and goes first, so that the other events fill the time for which the group awaits it. */
+    private void startWithCanary() throws Exception {
+        site.nativeClient().admin().setCanaryProperty(group.name(), "env");
+        addMember();
+        Set<String> seen = ConcurrentHashMap.newKeySet();
+        Member canary = new Member(group, Map.of(topics.get(0), "sql: env = 'gray'"), Site.name("canary"), body -> {
+            seen.add(body);
+            return listen(body);
+        });
+        try (AutoCloseable running = start(library, canary)) {
+            Fixture.await("the canary of " + group.name() + " in every queue", () -> {
+                List<String> marked = markedTraffic();
+                Thread.sleep(1_000);
+                return seen.containsAll(marked);
+            });
+            traffic("plain");
+            checker.awaitSettled();
+        }
+        assertThat(seen).allMatch(body -> body.startsWith(MARKED));
+    }
+
+    private List<String> markedTraffic() {
+        return IntStream.range(0, Site.QUEUES)
+                .mapToObj(queue -> send(topics.get(0), "paid", MARKED, queue))
+                .toList();
+    }
+
     private void addMember() throws Exception {
         clientId = Site.name("client");
         Collections.shuffle(tags, random);
@@ -163,11 +203,16 @@ final class Application implements AutoCloseable {
         }
     }
 
-    private void send(String topic, String tag, String kind, int partition) {
+    private String send(String topic, String tag, String kind, int partition) {
         String body = Site.name(kind + "-" + tag);
-        producer.send(
-                Message.builder(topic).partition(partition).tag(tag).body(body).build());
+        producer.send(Message.builder(topic)
+                .partition(partition)
+                .tag(tag)
+                .property("env", kind.equals(MARKED) ? "gray" : "prod")
+                .body(body)
+                .build());
         checker.sent(topic, body);
+        return body;
     }
 
     @Override
