@@ -1,5 +1,8 @@
 package io.raftmq.broker.filter;
 
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
 /** A compiled filter, equal to the same filter in another spelling. Immutable and thread-safe; see {@link FilterCompiler}. */
 public interface Filter {
     /** Lets everything pass. */
@@ -33,6 +36,12 @@ public interface Filter {
     /** A text that equal filters, and no others, have in common. */
     default String normalForm() {
         return toString();
+    }
+
+    /** A hash of the normal form: the same on all nodes, and never 0. */
+    default long id() {
+        return UUID.nameUUIDFromBytes(normalForm().getBytes(StandardCharsets.UTF_8))
+                .getLeastSignificantBits();
     }
 
     /** Whether matching takes so little time, whatever the message, that an event loop may do it. */

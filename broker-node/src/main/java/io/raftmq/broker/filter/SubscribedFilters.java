@@ -6,6 +6,8 @@ import io.raftmq.meta.model.SubscriptionSets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds filters among the subscriptions of a group, whatever their spelling. */
 public final class SubscribedFilters {
@@ -60,6 +62,14 @@ public final class SubscribedFilters {
     /** @param property the group's canary property; empty if it has none */
     public static Canaries canaries(ConsumerGroup group, String topic, String property) {
         return property.isEmpty() ? Canaries.NONE : Canaries.among(awaited(group, topic), property);
+    }
+
+    /** The effective filter with this {@linkplain Filter#id id}. */
+    public static Optional<Filter> effective(ConsumerGroup group, String topic, String property, long id) {
+        return Stream.concat(group.sets().filtersOf(topic).stream().map(FilterCache::get), Stream.of(Filter.ALL))
+                .map(canaries(group, topic, property)::effective)
+                .filter(filter -> filter.id() == id)
+                .findFirst();
     }
 
     /** The filters of the members that are live or have just left. */

@@ -18,6 +18,7 @@ import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ReadFence;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -273,17 +274,15 @@ public final class ClassicDecider {
                 }
                 long start = pipeline.view().head.logStart();
                 long offset = Math.max(request.getOffset(), start);
-                if (request.getFilters().getCanary()) {
-                    // Its position may have passed unmatched messages since its last one.
-                    offset = Math.max(offset, split.of(own));
-                }
                 if (queue.offset() != CommittedOffset.NONE && queue.offset() < start && !reader) {
                     next = next.at(start);
                 } else if (reader
                         && QueueLocks.rival(next, client, lock).isEmpty()
                         && (!request.getOnlyIfHolder()
                                 || QueueLocks.holder(next, lock).equals(client))
-                        && (request.getAction() == ClassicAction.CLASSIC_SEEK || offset >= split.of(own))) {
+                        && (request.getAction() == ClassicAction.CLASSIC_SEEK
+                                || offset >= split.of(own)
+                                || split.keepsPosition(request.getFilters(), offset))) {
                     if (isOutOfRange(request)) {
                         return outOfRange(request);
                     }
@@ -543,20 +542,65 @@ public final class ClassicDecider {
             return fenced(name, rival);
         }
         if (split.isReader(pull.getClientId(), own)) {
-            if (pull.hasUnmatchedFrom() && offset <= applied.head.endOffset()) {
-                split.passUnmatched(own, pull.getUnmatchedFrom(), offset);
-            }
+            split.pulled(pull, offset, now.leadingMs());
             return null;
         }
-        if (offset != Math.max(split.of(own), applied.head.logStart())
-                || (queue.resetPending() && pull.getPrefetched())) {
+        if (!split.isAt(own, offset, applied.head.logStart()) || (queue.resetPending() && pull.getPrefetched())) {
             return new Decision.Refused<>(
                     ErrorCode.POSITION_RESET, "this filter of group " + name + " is at another offset", 0);
         }
         ClassicQueue next = follow(name, pull, formerOwners.refresh(queue, pull.getRecreated(), now.groupMs()), now);
         store(name, next.resetSeen().with(next.marks().withSplit(true)), 0, now);
-        split.admit(pull.getClientId(), own);
+        split.admit(pull.getClientId(), own, offset);
         return null;
+    }
+
+    /** What to search for matches after a pull beside canaries. */
+    public List<UnsearchedRange> dueSearches(ReadFence fence, long offset, Now now) {
+        ClassicFilters filters = fence.getClassic().getFilters();
+        FilterPositions split = filters.getDeclared() == 0 ? null : runningSplit(fence.getGroup());
+        return split != null
+                        && split.isReader(fence.getClassic().getClientId(), filters.getOwn())
+                        && offset <= applied.head.endOffset()
+                ? split.dueSearches(filters, offset, applied.head.logStart(), now.leadingMs())
+                : List.of();
+    }
+
+    /**
+     * Moves a filter that matches nothing of its range before {@code next}. Returns whether the search should go on from there.
+     *
+     * @param matched whether it matches the message at {@code next}
+     */
+    public boolean passUnmatched(String group, UnsearchedRange range, long next, boolean matched) {
+        FilterPositions split = runningSplit(group);
+        return split != null && split.passUnmatched(range, next, matched);
+    }
+
+    /** Raises the group's offset after a search, at most to the pull's: later messages may be for filters that the pull did not know. */
+    public void storeLowest(ReadFence fence, long pulledOffset, Now now) {
+        String name = fence.getGroup();
+        FilterPositions split = runningSplit(name);
+        if (split != null) {
+            ClassicQueue queue = locks.live(name, find(name), now.leadingMs());
+            long lowest = Math.min(pulledOffset, split.lowest(fence.getClassic().getFilters()));
+            if (lowest > queue.offset()) {
+                store(name, queue.at(lowest), 0, now);
+                split.follow(find(name));
+            }
+        }
+    }
+
+    /** Null unless the group is split, and its offset may move. */
+    private @Nullable FilterPositions runningSplit(String name) {
+        FilterPositions split = splits.get(name);
+        if (split == null
+                || pipeline.refused() != null
+                || takeover.isOfOtherKind(opener.find(name), ClassicQueue.EPOCH)) {
+            return null;
+        }
+        ClassicQueue queue = find(name);
+        split.follow(queue);
+        return queue.marks().split() && !queue.resetPending() && queue.offset() != CommittedOffset.NONE ? split : null;
     }
 
     /** Gives a group that must read this queue from its start an offset there, as a pending reset if the pull asks for another. In a split topic the first pull sets the start for all filters. */

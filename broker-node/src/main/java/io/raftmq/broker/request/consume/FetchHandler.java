@@ -101,6 +101,9 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
             classic.verifyWithPull(
                     fence, request.getOffset(), partitions.subscriptionVersion(fence.getGroup()), leader.classicNow());
         }
+        if (fence.getClassic().hasFilters()) {
+            UnmatchedSearch.startIfDue(request, partition, leader, partitions.image());
+        }
         Poll poll = PausableFetch.of(fetch, request, flow);
         ProposedEntry first = classic.isFirstPull(fence) && leader.isRidOfDeleted(fence.getGroup(), partitions.image())
                 ? classic.storeFirstPull(

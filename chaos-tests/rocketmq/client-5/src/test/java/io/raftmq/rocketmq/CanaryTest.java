@@ -96,6 +96,11 @@ class CanaryTest {
             return canary.has(gray) && stable.has(plain) && describe().contains(", lag 0");
         });
         assertThat(describe()).doesNotContain("conflict:");
+        gray.addAll(send("gray-last"));
+        await("no lag, although the stable member has not got the last messages", () -> {
+            Thread.sleep(1_000);
+            return canary.has(gray) && stable.has(plain) && describe().contains(", lag 0");
+        });
         stable.seen().removeAll(plain);
 
         List<String> hard = send("gray-hard");
@@ -141,6 +146,34 @@ class CanaryTest {
             assertThat(stable.seen()).as("it may be restarting").doesNotContainAnyElementsOf(gray);
         }
         stable.expect(gray);
+    }
+
+    @Test
+    void whatALoneCanaryFinishesIsNeitherLagNorRepeated() throws Exception {
+        setProperty();
+        Version stable = start(Kind.PUSH, ALL);
+        stable.expect(send("plain"));
+        Version canary = start(Kind.PUSH, GRAY);
+        awaitCanary(canary);
+        awaitLag(0);
+        stable.shutDown().run();
+
+        List<String> gray = send("gray");
+        List<String> waiting = send("waiting");
+        canary.expect(gray);
+        awaitLag(waiting.size());
+        canary.shutDown().run();
+
+        Version released = start(Kind.PUSH, ALL);
+        released.expect(waiting);
+        assertThat(released.seen()).doesNotContainAnyElementsOf(gray);
+    }
+
+    private void awaitLag(int lag) throws Exception {
+        await("a lag of " + lag, () -> {
+            Thread.sleep(1_000);
+            return Pattern.compile(", lag " + lag + "\\b").matcher(describe()).find();
+        });
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftmq.broker.filter.Canaries;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
@@ -11,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -75,9 +72,9 @@ final class FilterSplits {
         Filter own = Subscriptions.of(member, topic).map(Selector::filter).orElse(null);
         if (!canaries.isEmpty() && (own != null || !GroupAccess.isPush(member))) {
             Filter declared = own == null ? Filter.ALL : own;
-            canaries.othersThan(declared, all).forEach(other -> filters.addOthers(id(other)));
-            return Optional.of(filters.setOwn(id(canaries.effective(declared)))
-                    .setDeclared(id(declared))
+            canaries.othersThan(declared, all).forEach(other -> filters.addOthers(other.id()));
+            return Optional.of(filters.setOwn(canaries.effective(declared).id())
+                    .setDeclared(declared.id())
                     .setCanary(canaries.filters().contains(declared))
                     .build());
         }
@@ -88,8 +85,8 @@ final class FilterSplits {
         // A member that chooses its queues may pull with a narrower filter than it announces.
         all.stream()
                 .filter(other -> !own.equals(other) && (Cohorts.choosesQueues(member) || !own.covers(other)))
-                .forEach(other -> filters.addOthers(id(other)));
-        return Optional.of(filters.setOwn(id(own)).build());
+                .forEach(other -> filters.addOthers(other.id()));
+        return Optional.of(filters.setOwn(own.id()).build());
     }
 
     /** Whether a pull has its filter's own position, so that it need not stop for other filters. */
@@ -106,15 +103,10 @@ final class FilterSplits {
             }
             declared = Subscriptions.of(member, topic).map(Selector::filter).orElse(Filter.ALL);
         }
-        return filters.getOwn() == id(pull.canaries().effective(declared));
+        return filters.getOwn() == pull.canaries().effective(declared).id();
     }
 
     void evict() {
         lastSplit.values().removeIf(at -> nanos.getAsLong() - at > LINGER_NANOS);
-    }
-
-    /** The same on all nodes, and never 0. */
-    static long id(Filter filter) {
-        return UUID.nameUUIDFromBytes(filter.normalForm().getBytes(UTF_8)).getLeastSignificantBits();
     }
 }

@@ -44,10 +44,6 @@ record PullFilter(
         return new PullFilter(own, false, List.of(), null, canaries);
     }
 
-    boolean isCanary() {
-        return !canaries.isEmpty() && canaries.filters().contains(own.filter());
-    }
-
     /** For the fetch; empty for all messages. */
     String nativeFilter() {
         return retries != null || !others.isEmpty() || own.nativeFilter().equals(FilterSyntax.ALL)

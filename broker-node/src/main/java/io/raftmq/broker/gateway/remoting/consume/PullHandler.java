@@ -48,7 +48,6 @@ final class PullHandler implements CommandHandler {
 
     private final GatewayContext context;
     private final Subscriptions subscriptions;
-    private final UnmatchedRanges unmatched = new UnmatchedRanges();
     private final ResolvedFilters filters;
     private final SubscriptionVersions versions;
     private final Cohorts cohorts;
@@ -156,7 +155,7 @@ final class PullHandler implements CommandHandler {
                 .setFilter(RocketMqFilters.atLevel(
                         key.filter().nativeFilter(),
                         context.node().api().image().featureLevel()))
-                .setFence(positions.fence(pull, topic, unmatched.before(key)))
+                .setFence(positions.fence(pull, topic))
                 .build();
         if (pull.commitOffset() > 0
                 && pull.member() != null
@@ -267,7 +266,6 @@ final class PullHandler implements CommandHandler {
         int maxBytes = request.integer("maxMsgBytes", 0);
         int count = fetched.fitting(maxMessages, maxBytes > 0 ? maxBytes : Integer.MAX_VALUE);
         Fetched first = fetched.first(count);
-        unmatched.served(key, first);
         if (count < fetched.messages().size()) {
             readAhead.put(key.at(first.nextOffset()), fetched.after(count), fetchedNanos);
         }

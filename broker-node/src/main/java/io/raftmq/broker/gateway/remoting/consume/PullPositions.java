@@ -17,7 +17,6 @@ import io.raftmq.meta.model.Topic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -115,8 +114,7 @@ final class PullPositions {
         return last.topicUid() == topic.uid();
     }
 
-    /** @param unmatchedFrom see {@link UnmatchedRanges} */
-    ReadFence fence(Pull pull, Topic topic, OptionalLong unmatchedFrom) {
+    ReadFence fence(Pull pull, Topic topic) {
         PullOffset offset = offsetOf(pull);
         boolean given = !offset.continues() && broadcasts.wasGiven(pull, topic);
         ClassicPull.Builder classic = offset.describe(
@@ -128,7 +126,6 @@ final class PullPositions {
                 .setConnection(pull.connection().address())
                 .setClientId(reader(pull));
         filters(pull).ifPresent(classic::setFilters);
-        unmatchedFrom.ifPresent(classic::setUnmatchedFrom);
         if (classic.getLite() && pull.exchange().image().hasBacklogLimit(topic.uid())) {
             classic.setDeliveredTo(deliveredTo(pull));
         }

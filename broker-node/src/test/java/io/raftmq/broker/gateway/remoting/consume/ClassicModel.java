@@ -145,6 +145,9 @@ final class ClassicModel {
         for (Event event : history) {
             happened.add(event.action());
             apply(event.action(), consumers.get(event.consumer()), event.choice());
+            if (event.choice() % 2 == 0) {
+                queue.finishSearches();
+            }
             waiveForgottenSplit();
             check(event, consumers.get(event.consumer()));
         }
@@ -249,6 +252,12 @@ final class ClassicModel {
         }
     }
 
+    /** While only canaries run, the offset reaches the first message that waits for a stable member. */
+    private void settleWithoutStable(ModelCanaries canaries) {
+        canaries.forgetDeparted();
+        settle(message -> consumers.stream().anyMatch(consumer -> consumer.filter == message.tag));
+    }
+
     /** A stable member runs in the end. Without the property, cohorts would have the others stand by. */
     private void settleCanaries(ModelCanaries canaries) {
         for (ModelConsumer consumer : consumers) {
@@ -280,14 +289,23 @@ final class ClassicModel {
     /** Without further faults every consumer gets what it is owed after a few moves, and the committed offset follows. */
     private void settle() {
         if (gateway.canaries != null) {
+            if (gateway.canaries.isOn()
+                    && consumers.stream().noneMatch(consumer -> consumer.filter == ModelCanaries.STABLE)) {
+                settleWithoutStable(gateway.canaries);
+            }
             settleCanaries(gateway.canaries);
         }
+        settle(message -> true);
+    }
+
+    /** @param wanted by a running consumer */
+    private void settle(Predicate<Message> wanted) {
         consumers.forEach(gateway::heartbeat);
         consumers.forEach(consumer -> consumer.moves = 0);
         long end = queue.end();
         for (int round = 0; round < SETTLING_ROUNDS; round++) {
             int movesBefore = moves();
-            produce(gateway.canaries == null ? new int[] {1, 2} : new int[] {1, 2, ModelCanaries.STABLE});
+            produce(gateway.canaries == null ? new int[] {1, 2} : settlingTags());
             pass(ClassicDecider.LOCK_MS / 3);
             if (round >= 2) {
                 gateway.forgetSplit();
@@ -296,13 +314,15 @@ final class ClassicModel {
                 if (consumer.hasQueue() || isAssigned(consumer)) {
                     consumer.pull(ALL);
                     work(consumer, ALL);
+                    queue.finishSearches();
                     check("settling", consumer);
                 }
             }
             if (round >= 2
                     && moves() == movesBefore
-                    && hasCommittedPast(end)
-                    && consumers.stream().allMatch(consumer -> consumer.owed.isEmpty())) {
+                    && hasCommittedPast(end, wanted)
+                    && consumers.stream()
+                            .allMatch(consumer -> consumer.owed.stream().noneMatch(wanted))) {
                 break;
             }
         }
@@ -310,11 +330,11 @@ final class ClassicModel {
             if (consumer.moves > MAX_MOVES) {
                 throw new AssertionError(consumer.id + " does not settle: " + consumer.moves + " moves");
             }
-            if (!consumer.owed.isEmpty()) {
+            if (consumer.owed.stream().anyMatch(wanted)) {
                 throw new AssertionError(consumer.id + " never gets " + consumer.owed);
             }
         }
-        if (!hasCommittedPast(end)) {
+        if (!hasCommittedPast(end, wanted)) {
             throw new AssertionError("the committed offset stays at " + queue.committed());
         }
     }
@@ -323,8 +343,19 @@ final class ClassicModel {
         return consumers.stream().mapToInt(consumer -> consumer.moves).sum();
     }
 
-    private boolean hasCommittedPast(long offset) {
-        return kind == Kind.BROADCAST || queue.committed() > offset;
+    /** Only one side gets further messages: the others must not need any for the offset to follow. */
+    private int[] settlingTags() {
+        return IntStream.concat(
+                        IntStream.of(consumers.get(0).filter),
+                        consumers.stream()
+                                .filter(consumer -> consumer.hasQueue() && consumer.hidesProgress())
+                                .mapToInt(consumer -> consumer.filter))
+                .toArray();
+    }
+
+    private boolean hasCommittedPast(long offset, Predicate<Message> wanted) {
+        long next = Math.max(queue.committed(), queue.start());
+        return kind == Kind.BROADCAST || queue.committed() > offset || !wanted.test(queue.messages.get((int) next));
     }
 
     private void work(ModelConsumer consumer, int messages) {

@@ -66,6 +66,7 @@ class ClassicModelTest {
         "ORDERLY, PRODUCE 1 69; CHANGE_FILTER 0 11; WORK 0 11; RECOVER 2 2; CHANGE_FILTER 0 11; COMMIT 0 0",
         "PUSH, WORK 0 0; DEPLOY 1 1; PULL 0 0; DEPLOY 1 0; FORGET_DEPARTED 0 0; WORK 0 0; DEPLOY 1 1; PRODUCE 0 9; PULL 0 0;"
                 + " DEPLOY 1 0; FORGET_DEPARTED 0 0; WAIT 0 3; COMMIT 0 0",
+        "LITE_PULL, PRODUCE 1 214; DEPLOY 1 202; REBALANCE 1 176; PULL 1 254; RECOVER 0 181",
         "BROADCAST, PRODUCE 1 230; WORK 1 228; RECOVER 1 143; PRODUCE 1 145; RECOVER 1 120",
         "BROADCAST, WORK 0 226; PRODUCE 2 80; PRODUCE 2 14; PULL 0 3; RECOVER 0 61"
     })
@@ -93,12 +94,17 @@ class ClassicModelTest {
         "OTHER_FILTERS_NOT_REPORTED, PUSH, has passed",
         "OWN_OFFSETS_NOT_REPORTED, BROADCAST, never gets",
         "CANARIES_NOT_IN_ID, PUSH, has passed",
+        "UNMATCHED_NOT_PASSED, PUSH, offset stays",
+        "UNMATCHED_NOT_PASSED, LITE_PULL, offset stays",
         "MOVES_FOREVER, LITE_PULL, does not settle",
         "ALWAYS_SPLIT, PUSH, without a cause"
     })
     void aPlantedFaultIsFound(Fault fault, Kind kind, String symptom) {
         Optional<List<Event>> found = LongStream.range(0, 500)
-                .mapToObj(fault == Fault.CANARIES_NOT_IN_ID ? ClassicModel::historyWithCanaries : ClassicModel::history)
+                .mapToObj(
+                        fault == Fault.CANARIES_NOT_IN_ID || fault == Fault.UNMATCHED_NOT_PASSED
+                                ? ClassicModel::historyWithCanaries
+                                : ClassicModel::history)
                 .filter(history -> violation(kind, fault, history, null).contains(symptom))
                 .findFirst();
 

@@ -1,8 +1,11 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.broker.filter.StoredProperties;
+import io.raftmq.broker.filter.SubscribedFilters;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.consume.ModelQueue.Message;
 import io.raftmq.broker.gateway.remoting.session.GatewayCounters;
+import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.proto.ClassicFilters;
 import io.raftmq.client.wire.proto.GatewayClient;
 import io.raftmq.client.wire.proto.GatewayConsumer;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -28,6 +32,11 @@ final class ModelCanaries {
 
     private static final String GROUP = ModelQueue.GROUP;
     private static final String TOPIC = "t";
+
+    /** By tag. */
+    private static final List<MessageRecord> RECORDS = IntStream.rangeClosed(STABLE, 2)
+            .mapToObj(tag -> SubscriptionsTest.message("", tag == STABLE ? Map.of() : Map.of("env", "v" + tag)))
+            .toList();
 
     private final Map<String, Member> members = new TreeMap<>();
     private String property = "env";
@@ -103,8 +112,14 @@ final class ModelCanaries {
     }
 
     static PullFilter.Verdict verdict(PullFilter filter, Message message) {
-        return filter.verdict(
-                SubscriptionsTest.message("", message.tag == STABLE ? Map.of() : Map.of("env", "v" + message.tag)));
+        return filter.verdict(RECORDS.get(message.tag));
+    }
+
+    /** The effective filter with this id, as a partition's leader finds it. */
+    Optional<Predicate<Message>> matcher(long id) {
+        return registered
+                .flatMap(group -> SubscribedFilters.effective(group, TOPIC, property, id))
+                .map(filter -> message -> filter.matches(StoredProperties.of(RECORDS.get(message.tag))));
     }
 
     private boolean isLive(int filter) {

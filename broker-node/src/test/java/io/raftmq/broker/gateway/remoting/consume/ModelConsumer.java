@@ -55,6 +55,8 @@ final class ModelConsumer {
     /** How far the application of a lite pull consumer has polled. */
     private long polled = NONE;
 
+    private boolean forgotPolled;
+
     /** The offset store's memory, and the file of a broadcasting consumer. */
     private long stored = NONE;
 
@@ -81,6 +83,14 @@ final class ModelConsumer {
 
     boolean hasPassedOver(Message message) {
         return message.offset < next && !prefetched.contains(message);
+    }
+
+    /**
+     * Whether no broker can learn how far its application has polled, until it polls another message. A lite pull consumer forgets that
+     * when it polls a message that it held twice. After a move, only its running info tells a new commit from an equal old one.
+     */
+    boolean hidesProgress() {
+        return kind == Kind.LITE_PULL && (forgotPolled || !reportsCache);
     }
 
     /** Its running info. */
@@ -174,7 +184,10 @@ final class ModelConsumer {
         switch (kind) {
             case PUSH, BROADCAST -> stored = Math.max(stored, position);
             case ORDERLY -> stored = message.offset + 1;
-            case LITE_PULL -> polled = position;
+            case LITE_PULL -> {
+                polled = position;
+                forgotPolled = position <= message.offset;
+            }
         }
         return true;
     }
@@ -215,6 +228,7 @@ final class ModelConsumer {
         next = NONE;
         movedTo = NONE;
         polled = NONE;
+        forgotPolled = false;
         stored = NONE;
     }
 

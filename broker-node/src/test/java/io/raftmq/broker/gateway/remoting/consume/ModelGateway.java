@@ -34,6 +34,7 @@ final class ModelGateway {
         MOVES_FOREVER,
         /** The stable members keep their position when a canary comes or goes. */
         CANARIES_NOT_IN_ID,
+        UNMATCHED_NOT_PASSED,
         /** A whole queue is treated as a split with one filter. A new leader then moves every consumer that is ahead of its commit. */
         ALWAYS_SPLIT
     }
@@ -55,11 +56,6 @@ final class ModelGateway {
         long recordedUid;
         long givenUid;
         long given;
-
-        /** As in {@link UnmatchedRanges}. */
-        long unmatchedFrom;
-
-        List<?> unmatchedKey = List.of();
     }
 
     /** The tags that members subscribe to; each is a filter. */
@@ -191,10 +187,12 @@ final class ModelGateway {
                 .setConnection(connection.address)
                 .setClientId(connection.client);
         filters(client).ifPresent(fence::setFilters);
-        if (fence.getFilters().getCanary() && connection.unmatchedKey.equals(unmatchedKey(client, offset))) {
-            fence.setUnmatchedFrom(connection.unmatchedFrom);
-        }
-        ErrorCode refusal = queue.fetch(fence.build(), offset);
+        ErrorCode refusal = queue.fetch(
+                fence.build(),
+                offset,
+                id -> canaries == null || fault == Fault.UNMATCHED_NOT_PASSED
+                        ? Optional.empty()
+                        : canaries.matcher(id));
         if (refusal == null) {
             return canaries == null ? read(client, offset, most) : read(canaries, client, offset, most);
         }
@@ -233,17 +231,7 @@ final class ModelGateway {
         if (client.filter == ModelCanaries.STABLE && matching.stream().anyMatch(known::isReserved)) {
             throw new AssertionError(client.id + " is handed a canary's message in " + matching);
         }
-        if (!matching.isEmpty()) {
-            connection.unmatchedFrom = matching.get(matching.size() - 1).offset + 1;
-        } else if (!connection.unmatchedKey.equals(unmatchedKey(client, offset))) {
-            connection.unmatchedFrom = offset;
-        }
-        connection.unmatchedKey = unmatchedKey(client, offset + passed.size());
         return respond(client, new Pulled(matching, offset + passed.size(), false));
-    }
-
-    private List<?> unmatchedKey(ModelConsumer client, long offset) {
-        return List.of(queue.topicUid, client.filter, offset);
     }
 
     private @Nullable Pulled move(ModelConsumer client, PullOffset pull, boolean ofDeletedTopic) {

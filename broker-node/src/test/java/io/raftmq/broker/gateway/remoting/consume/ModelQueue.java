@@ -5,6 +5,7 @@ import io.raftmq.broker.partition.TestBatches;
 import io.raftmq.broker.partition.TestPartition;
 import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.UnsearchedRange;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -18,6 +19,9 @@ import io.raftmq.client.wire.proto.ReadFence;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A real partition behind the calls that {@code FetchHandler} and {@code ClassicQueueHandler} make, and the messages in it. */
@@ -46,6 +50,7 @@ final class ModelQueue {
     long topicUid = 1;
 
     private final List<Long> terms = new ArrayList<>();
+    private final List<Runnable> searches = new ArrayList<>();
     private TestPartition partition = new TestPartition();
     private long leadingMs;
 
@@ -109,6 +114,7 @@ final class ModelQueue {
 
     /** Loses the leader's memory, and what pulls have appended since the last request that waited. */
     void changeLeader() {
+        searches.clear();
         noteTerms();
         partition.reload();
         partition.leaderChange();
@@ -193,7 +199,7 @@ final class ModelQueue {
 
     /** Why the fetch is refused, or null. */
     @Nullable
-    ErrorCode fetch(ClassicPull pull, long offset) {
+    ErrorCode fetch(ClassicPull pull, long offset, LongFunction<Optional<Predicate<Message>>> filters) {
         ClassicDecider classic = partition.leader.classic();
         ReadFence fence =
                 ReadFence.newBuilder().setGroup(GROUP).setClassic(pull).build();
@@ -203,6 +209,9 @@ final class ModelQueue {
         }
         if (classic.verifiesClients(partition.now)) {
             classic.verifyWithPull(fence, offset, 1, now());
+        }
+        for (UnsearchedRange range : classic.dueSearches(fence, offset, now())) {
+            filters.apply(range.filter()).ifPresent(filter -> searches.add(() -> search(fence, range, filter)));
         }
         if (classic.isFirstPull(fence) && classic.storeFirstPull(fence, offset, 1, now()) != null) {
             partition.commitAll();
@@ -216,6 +225,21 @@ final class ModelQueue {
         }
         partition.leader.reads().fetched(pull.getBroadcast() ? "" : GROUP, offset, offset, List.of());
         return null;
+    }
+
+    /** As {@code UnmatchedSearch}. Other requests can come between its start and its end. */
+    private void search(ReadFence pull, UnsearchedRange range, Predicate<Message> filter) {
+        long next = Math.max(range.from(), start());
+        while (next < end() && !filter.test(messages.get((int) next))) {
+            next++;
+        }
+        partition.leader.classic().passUnmatched(GROUP, range, next, next < end());
+        partition.leader.classic().storeLowest(pull, range.to(), now());
+    }
+
+    void finishSearches() {
+        searches.forEach(Runnable::run);
+        searches.clear();
     }
 
     private ClassicDecider.Now now() {

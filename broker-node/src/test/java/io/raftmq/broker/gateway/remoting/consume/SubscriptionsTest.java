@@ -197,13 +197,10 @@ class SubscriptionsTest {
 
     @Test
     void aFiltersIdDoesNotDependOnItsSpelling() {
-        long id = FilterSplits.id(
-                Selector.of("SQL92", "a > 1 AND b IN ('Aa', 'BB')").filter());
-        assertThat(FilterSplits.id(
-                        Selector.of("SQL92", "b in ('BB','Aa') and a>1").filter()))
+        long id = Selector.of("SQL92", "a > 1 AND b IN ('Aa', 'BB')").filter().id();
+        assertThat(Selector.of("SQL92", "b in ('BB','Aa') and a>1").filter().id())
                 .isEqualTo(id);
-        assertThat(FilterSplits.id(
-                        Selector.of("SQL92", "a > 2 AND b IN ('Aa', 'BB')").filter()))
+        assertThat(Selector.of("SQL92", "a > 2 AND b IN ('Aa', 'BB')").filter().id())
                 .isNotEqualTo(id);
     }
 
@@ -276,6 +273,6 @@ class SubscriptionsTest {
                         .orElseThrow()
                         .getDeclared())
                 .as("its lock")
-                .isEqualTo(FilterSplits.id(Selector.of("TAG", "*").filter()));
+                .isEqualTo(Selector.of("TAG", "*").filter().id());
     }
 }
