@@ -52,6 +52,7 @@ final class MetadataNode implements MetadataService {
     private final Decider decider;
     private final MetaGroupKeeper keeper;
     private final OpenRequests open;
+    private final CatchUpRetries reads;
     private volatile @Nullable MetadataLeader leader;
     private volatile boolean closed;
     private boolean broken;
@@ -70,6 +71,7 @@ final class MetadataNode implements MetadataService {
         decider = new Decider(millis(options.heartbeat()), millis(options.memberSession()), options.supportedLevel());
         keeper = new MetaGroupKeeper(group);
         open = new OpenRequests(options.maxWaiting());
+        reads = new CatchUpRetries(group, clock);
         lastTick = clock.getAsLong();
         lastMeasured = lastTick;
     }
@@ -103,7 +105,7 @@ final class MetadataNode implements MetadataService {
 
     @Override
     public CompletableFuture<MetadataImage> upToDate() {
-        return group.catchUp().handle((done, failure) -> {
+        return reads.catchUp().handle((done, failure) -> {
             if (failure != null) {
                 throw MetaException.notLeader(
                         "no metadata leader is reachable: " + failure.getMessage(), false, group.leader());
@@ -160,6 +162,7 @@ final class MetadataNode implements MetadataService {
     public void close() {
         if (!closed) {
             closed = true;
+            reads.stop();
             group.stop();
             loop.execute(this::follow);
             loop.close();

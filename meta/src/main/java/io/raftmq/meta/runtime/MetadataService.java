@@ -38,7 +38,7 @@ public interface MetadataService extends AutoCloseable {
     /**
      * An image that shows everything the metadata group had answered, on any node, before the call (ReadIndex, Raft
      * dissertation section 6.4). For the few answers that must not come from an image that lags behind: "there is none".
-     * Fails with {@link MetaException} NOT_META_LEADER when no leader can be asked.
+     * Fails with {@link MetaException} NOT_META_LEADER when no leader can be asked, after waiting briefly for one.
      */
     CompletableFuture<MetadataImage> upToDate();
 

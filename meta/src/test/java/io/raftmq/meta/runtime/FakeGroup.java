@@ -87,6 +87,9 @@ final class FakeGroup implements RaftGroup {
 
     @Override
     public CompletableFuture<Void> catchUp() {
+        if (raft.failingReads.getAndDecrement() > 0) {
+            return CompletableFuture.failedFuture(new NotLeaderException(self + " is no member"));
+        }
         return CompletableFuture.runAsync(() -> {}, stateMachine);
     }
 

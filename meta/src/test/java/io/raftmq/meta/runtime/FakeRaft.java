@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FakeRaft {
     volatile long slackMillis;
+    /** How many of the next linearizable reads fail. */
+    final AtomicInteger failingReads = new AtomicInteger();
 
     /** An entry of the log, and on whose replica whose proposal it is. */
     record LogEntry(

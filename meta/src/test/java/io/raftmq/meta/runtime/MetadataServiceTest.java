@@ -65,6 +65,31 @@ class MetadataServiceTest {
         }
     }
 
+    @Test
+    void aReadOutlastsAChangeOfMembers() {
+        try (TestNodes cluster = TestNodes.formed(1)) {
+            cluster.raft.failingReads.set(2);
+            assertThat(cluster.node(1).upToDate().join().formed()).isTrue();
+        }
+    }
+
+    @Test
+    void readsWaitOnlyAtTheStartOfAnOutage() {
+        try (TestNodes cluster = TestNodes.formed(1)) {
+            MetadataService node = cluster.node(1);
+            cluster.raft.failingReads.set(Integer.MAX_VALUE);
+            CompletableFuture<MetadataImage> first = node.upToDate();
+            cluster.clock.addAndGet(1_000);
+            assertThat(node.upToDate()).isNotDone();
+            cluster.clock.addAndGet(500);
+            assertThat(node.upToDate()).isCompletedExceptionally();
+            assertThatThrownBy(first::join).hasCauseInstanceOf(MetaException.class);
+
+            cluster.clock.addAndGet(60_000);
+            assertThat(node.upToDate()).as("in a later outage").isNotDone();
+        }
+    }
+
     /** Its disk may be full: then the others commit, and it never hears of it. */
     @Test
     void aLeaderThatCommitsNothingHandsOver() {

@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class LiteAdmission {
     private static final CompletableFuture<Boolean> ADMITTED = CompletableFuture.completedFuture(true);
 
-    private static final long CATCH_UP_MS = 2_000;
-    private static final long RETRY_MS = 100;
-
     /** Marks a lite consumer, since its receives look like any others. */
     private record LiteConsumer() implements Client.Role {}
 
@@ -60,23 +57,11 @@ public final class LiteAdmission {
         if (refusal(client.image(), group, topics) == null) {
             return ADMITTED;
         }
-        return catchUp(client, client.nowMs() + CATCH_UP_MS).thenAccept(image -> {
+        return client.catchUp().thenAccept(image -> {
             StatusException refusal = refusal(image, group, topics);
             if (refusal != null) {
                 throw refusal;
             }
-        });
-    }
-
-    /** Outlasts an election or a change of the metadata group's members, since a refusal fails a Java consumer's start. */
-    private static CompletableFuture<MetadataImage> catchUp(Client client, long deadlineMs) {
-        return client.catchUp().exceptionallyCompose(thrown -> {
-            if (client.nowMs() >= deadlineMs) {
-                return CompletableFuture.failedFuture(thrown);
-            }
-            CompletableFuture<Boolean> pause = new CompletableFuture<>();
-            var unused = client.later(RETRY_MS, () -> pause.complete(true));
-            return pause.thenCompose(over -> catchUp(client, deadlineMs));
         });
     }
 

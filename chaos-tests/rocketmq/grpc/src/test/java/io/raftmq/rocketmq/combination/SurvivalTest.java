@@ -88,14 +88,11 @@ class SurvivalTest {
                 ACTIVE.length,
                 disruption == Disruption.PROMOTION ? 1 : 0,
                 settings.toArray(String[]::new)));
-        if (disruption == Disruption.PROMOTION) {
-            // The standby node begins as a metadata voter, and is briefly no member before it becomes a learner.
-            timeline.within(30, () -> assertThat(broker.logs()).containsPattern("meta-4: .*learners=\\[\\d"));
-        }
     }
 
     private void forEachCase(Function<SurvivalCase, Timeline.Action> step) throws Exception {
-        // A classic consumer's start fails if the name server that it picks is down.
+        // Since 5.3.0 the classic client tries one name server per request, so a start fails if that one is down.
+        // No server takes part in this: see NettyRemotingClient.getAndCreateNameserverChannelAsync.
         List<String> nameServers = broker.nodes().stream()
                 .filter(broker::isRunning)
                 .map(node -> broker.values("namesrv").get(node - 1))
