@@ -15,6 +15,9 @@ final class Canary implements AutoCloseable {
     static final Map<String, String> MARK = Map.of(PROPERTY, "gray");
     static final String FILTER = "sql:env = 'gray'";
 
+    /** The metadata leader lists a canary before the other nodes have applied its subscription. */
+    private static final long PROPAGATION_MS = 500;
+
     private final Cluster cluster;
     private final WorkloadPlan plan;
     private final Traffic traffic;
@@ -36,6 +39,7 @@ final class Canary implements AutoCloseable {
                 body -> traffic.deliver(body, plan.consumer(), message -> message.gray));
         consumer = plan.consumer().start(cluster.site(), member, cluster.plan.random("canary"));
         awaitListed(cluster.admin(), group.name());
+        Thread.sleep(PROPAGATION_MS);
         traffic.markGray();
         cluster.timeline.within(60, () -> {
             traffic.sendPlain(plan.producer());
