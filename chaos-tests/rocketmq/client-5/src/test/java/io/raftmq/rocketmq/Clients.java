@@ -19,6 +19,7 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** The RocketMQ clients of one test. Each has its own connections, and all are shut down with this object. */
 public final class Clients implements AutoCloseable {
@@ -70,8 +71,17 @@ public final class Clients implements AutoCloseable {
         client.setNamesrvAddr(broker.nameServers());
         client.setInstanceName(name("client"));
         extendTimeoutsOnRealTime(client);
+        if (client instanceof DefaultMQProducer producer) {
+            slowBatchPolling(producer);
+        }
         shutdowns.push(() -> shutdown.accept(client));
         return client;
+    }
+
+    /** Batching is off, but its two threads would still wake every 5 ms. */
+    private static void slowBatchPolling(DefaultMQProducer producer) {
+        ReflectionSupport.findMethod(DefaultMQProducer.class, "batchMaxDelayMs", int.class) // not in 4.x
+                .ifPresent(setter -> ReflectionSupport.invokeMethod(setter, producer, 50));
     }
 
     public static void extendTimeoutsOnRealTime(ClientConfig client) {

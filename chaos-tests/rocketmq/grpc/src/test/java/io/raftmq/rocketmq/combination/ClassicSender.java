@@ -23,6 +23,7 @@ final class ClassicSender implements Sender, TransactionListener {
         producer.setInstanceName(Site.name("producer"));
         producer.setPollNameServerInterval(2_000);
         producer.setHeartbeatBrokerInterval(3_000);
+        producer.batchMaxDelayMs(50); // see ClientSettings
         producer.setTransactionListener(this);
         producer.start();
     }

@@ -21,6 +21,10 @@ public final class ClientSettings {
 
     public static void configure(ClientConfig classic, String nameServers) {
         classic.setNamesrvAddr(nameServers);
+        if (classic instanceof DefaultMQProducer producer) {
+            // Batching is off, but its two threads would still wake every 5 ms.
+            producer.batchMaxDelayMs(50);
+        }
         if (!Simulation.isActive()) {
             classic.setMqClientApiTimeout(REAL_TIME_TIMEOUT_MS);
             if (classic instanceof DefaultMQProducer producer) {
