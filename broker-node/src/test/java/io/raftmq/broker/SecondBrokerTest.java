@@ -106,6 +106,13 @@ class SecondBrokerTest {
     }
 
     @Test
+    void eachBrokerListsATopicAsItDescribesIt() throws Exception {
+        for (RemotingProbe broker : List.of(first, second)) {
+            assertThat(json(broker, requests.of(21)).findValues(name)).containsExactly(json(broker, requests.of(351)));
+        }
+    }
+
+    @Test
     void writingBackWhatABrokerShowsChangesNothing() throws Exception {
         ok(first, requests.of(200));
         cluster.client()

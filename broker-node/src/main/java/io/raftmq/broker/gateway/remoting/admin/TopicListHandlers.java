@@ -13,7 +13,6 @@ import io.raftmq.meta.model.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Lists topics and their queue counts. */
@@ -71,16 +70,12 @@ final class TopicListHandlers {
             ObjectNode body = JsonBody.object();
             body.set("dataVersion", Bodies.dataVersion(image));
             ObjectNode configs = body.putObject("topicConfigTable");
-            Set<String> names = catalog.isSecondBroker(exchange)
-                    ? Set.of()
-                    : catalog.topics(exchange).keySet();
-            names.forEach(name -> configs.set(
-                    name,
-                    TopicDeclaration.write(
-                            name,
-                            image.topic(TopicNames.toNative(name))
-                                    .filter(topic -> exchange.maySee(topic.name()))
-                                    .orElse(null))));
+            boolean secondBroker = catalog.isSecondBroker(exchange);
+            for (String name : catalog.topics(exchange).keySet()) {
+                Optional<Topic> topic =
+                        image.topic(TopicNames.toNative(name)).filter(found -> exchange.maySee(found.name()));
+                configs.set(name, describe(name, topic, secondBroker));
+            }
             return Bodies.response(exchange, body)
                     .withFields(Map.of("totalTopicNum", Integer.toString(configs.size())));
         });
@@ -94,11 +89,13 @@ final class TopicListHandlers {
             if (topic.isEmpty() && !TopicNames.isImplicit(name)) {
                 throw Topics.missing(name);
             }
-            ObjectNode config = TopicDeclaration.write(name, topic.orElse(null));
-            if (catalog.isSecondBroker(exchange)) {
-                config.put("readQueueNums", 0).put("writeQueueNums", 0);
-            }
-            return Bodies.response(exchange, config);
+            return Bodies.response(exchange, describe(name, topic, catalog.isSecondBroker(exchange)));
         });
+    }
+
+    /** The second broker has every topic, since 4.x tools look one up in the list of each broker of its route. */
+    private static ObjectNode describe(String name, Optional<Topic> topic, boolean secondBroker) {
+        ObjectNode config = TopicDeclaration.write(name, topic.orElse(null));
+        return secondBroker ? config.put("readQueueNums", 0).put("writeQueueNums", 0) : config;
     }
 }
