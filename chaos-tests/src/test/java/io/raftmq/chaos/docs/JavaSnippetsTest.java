@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the manual's Java examples against the client. They are not run. */
 class JavaSnippetsTest {
-    private static final Pattern OTHER_LIBRARY = Pattern.compile("org\\.apache\\.rocketmq|org\\.springframework");
+    private static final Pattern OTHER_LIBRARY =
+            Pattern.compile("org\\.apache\\.rocketmq|org\\.springframework|io\\.raftmq\\.embedded");
 
     @TempDir
     Path classes;

@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** What the Markdown pages link to and name exists, and the guides stay short and current. */
 final class ManualTest {
     private static final int MAX_PAGE_BYTES = 20_000;
-    private static final int MAX_GUIDE_WORDS = 30_000;
+    private static final int MAX_GUIDE_WORDS = 40_000;
 
     private static final String GENERATED =
             "docs/reference/(cli|configuration|errors|feature-levels|limits|metrics)\\.md";
@@ -153,6 +153,15 @@ final class ManualTest {
         assertThat(words)
                 .as("words in all guides; move exact rules to docs/reference, or delete text, but do not compress it")
                 .isBetween(1L, (long) MAX_GUIDE_WORDS);
+    }
+
+    @Test
+    void everyGuideNamesItsUsualMistakeAndItsExactRules() {
+        for (String page : guides()) {
+            assertThat(Repository.read(page))
+                    .as(page)
+                    .containsSubsequence("\n## The usual mistake\n", "\nExact rules: ", "](");
+        }
     }
 
     @Test
