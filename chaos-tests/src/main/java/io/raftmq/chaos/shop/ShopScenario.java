@@ -55,7 +55,14 @@ public final class ShopScenario {
         }
         console.say(Chronicle.of(ShopBooks.read(directory)));
         Audit audit = audit();
-        return disturbed.isEmpty() ? audit : audit.with(disturbed);
+        if (!disturbed.isEmpty()) {
+            return audit.with(disturbed);
+        }
+        long cancelled = plan.checkouts().stream()
+                .filter(checkout -> plan.hasLongDeadline(checkout.order()))
+                .count();
+        console.say("No timer is pending: all " + cancelled + " one-day deadlines were cancelled by key.");
+        return audit;
     }
 
     private void awaitPlaced(Services services, double part) {

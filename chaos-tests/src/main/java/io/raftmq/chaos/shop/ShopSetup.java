@@ -25,9 +25,9 @@ final class ShopSetup {
         GroupSettings forEver = GroupSettings.unchanged().withRetry(SOON).withWhenExhausted(WhenExhausted.BLOCK);
         List.of(ShopGroups.ORDER, ShopGroups.STOCK, ShopGroups.REFUND)
                 .forEach(group -> admin.alterGroup(group, forEver));
-        // What may fail for good is given up after some attempts, and somebody reads the dead letters.
-        GroupSettings someTimes = GroupSettings.unchanged().withRetry(SOON).withMaxAttempts(10);
-        List.of(ShopGroups.CHARGE, ShopGroups.DELIVERY).forEach(group -> admin.alterGroup(group, someTimes));
+        // These listeners dead-letter what cannot succeed. Expired leases use up attempts too, so allow many.
+        GroupSettings manyTimes = GroupSettings.unchanged().withRetry(SOON).withMaxAttempts(10_000);
+        List.of(ShopGroups.CHARGE, ShopGroups.DELIVERY).forEach(group -> admin.alterGroup(group, manyTimes));
         List.of(ShopGroups.REFUSED, ShopGroups.HELP_DESK)
                 .forEach(group ->
                         admin.alterGroup(group, GroupSettings.unchanged().withRetry(SOON)));

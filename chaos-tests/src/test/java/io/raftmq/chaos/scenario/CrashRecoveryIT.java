@@ -97,6 +97,7 @@ class CrashRecoveryIT {
         Audit audit = new ShopScenario(cluster, books, new ShopDay(1, 40, 2, 10), new Console(System.out)).run();
         assertThat(audit.unbalanced()).isEmpty();
         assertThat(audit.orders()).isEqualTo(40);
+        assertThat(audit.paid()).isPositive();
         assertThat(audit.good()).as(audit.line()).isTrue();
     }
 

@@ -20,6 +20,7 @@ final class OrderByOrder {
     private final Map<String, Line> charged;
     private final Map<String, Line> refunded;
     private final Map<String, Line> reserved;
+    private final Map<String, Line> soldOut;
     private final Map<String, Line> released;
     private final Map<String, Line> shipped;
     private final Map<String, Line> delivered;
@@ -34,6 +35,7 @@ final class OrderByOrder {
         charged = ShopBooks.byOrder(books.payment(), What.CHARGED);
         refunded = ShopBooks.byOrder(books.payment(), What.REFUNDED);
         reserved = ShopBooks.byOrder(books.stock(), What.RESERVED);
+        soldOut = ShopBooks.byOrder(books.stock(), What.SOLD_OUT);
         released = ShopBooks.byOrder(books.stock(), What.RELEASED);
         shipped = ShopBooks.byOrder(books.stock(), What.SHIPPED);
         delivered = ShopBooks.byOrder(books.delivery(), What.DELIVERED);
@@ -59,6 +61,11 @@ final class OrderByOrder {
         boolean isPaid = paid.containsKey(order);
         if (isPaid == closed.containsKey(order)) {
             found.add(order + ": " + (isPaid ? "both paid and closed" : "neither paid nor closed"));
+        }
+        if (closed.containsKey(order)
+                && !soldOut.containsKey(order)
+                && plan.paying(order).alwaysPays()) {
+            found.add(order + ": closed, although it was not sold out and its customer always pays");
         }
         money(wanted, isPaid);
         goods(wanted, isPaid);

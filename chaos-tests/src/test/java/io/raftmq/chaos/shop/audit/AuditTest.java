@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Books that agree pass, and whatever is spoiled in one of them is seen. */
 class AuditTest {
-    private final Plan plan = new Plan(7, 12);
+    private final Plan plan = new Plan(7, 24);
     private final PlantedBooks planted = new PlantedBooks(plan);
 
     @Test
@@ -27,13 +27,21 @@ class AuditTest {
         Audit audit = Audit.of(plan, planted.books());
         assertThat(audit.unbalanced()).isEmpty();
         assertThat(audit.good()).isTrue();
-        assertThat(audit.line()).isEqualTo("orders=12 paid=4 closed=8 delivered=4 unbalanced=0");
+        assertThat(audit.line()).isEqualTo("orders=24 paid=20 closed=4 delivered=20 unbalanced=0");
+    }
+
+    @Test
+    void aShopThatClosesEveryOrderFails() {
+        Audit audit = Audit.of(plan, new PlantedBooks(plan, order -> false).books());
+        assertThat(audit.paid()).isZero();
+        assertThat(audit.good()).isFalse();
+        assertThat(audit.unbalanced()).allMatch(found -> found.contains("its customer always pays"));
     }
 
     @Test
     void theDayIsTold() {
         assertThat(Chronicle.of(planted.books()))
-                .startsWith("Closed {=8}; 4 refunds")
+                .startsWith("Closed {=4}; 1 refunds")
                 .endsWith("0 parcels were returned and sent again.");
     }
 
@@ -107,7 +115,7 @@ class AuditTest {
 
     @Test
     void ordersThatNeverCameAreMissed() {
-        Plan larger = new Plan(7, 13);
+        Plan larger = new Plan(7, 25);
         assertThat(Audit.of(larger, planted.books()).good()).isFalse();
     }
 

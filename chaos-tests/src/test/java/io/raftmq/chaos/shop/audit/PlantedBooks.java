@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** The books of a shop in which all went well, for somebody to spoil. */
@@ -20,12 +21,16 @@ final class PlantedBooks {
 
     private final Map<String, Integer> shelves;
 
-    /** Of every three orders one is paid, one is not paid in time, and one is paid too late; unless their goods are sold out. */
+    /** Reliable customers pay, and the others in turn pay too late or not at all, unless their goods are sold out. */
     PlantedBooks(Plan plan) {
+        this(plan, id -> plan.paying(id).alwaysPays());
+    }
+
+    PlantedBooks(Plan plan, Predicate<String> paidInTime) {
         shelves = new TreeMap<>(plan.openingStock());
         int number = 0;
         for (Checkout checkout : plan.checkouts()) {
-            add(plan, checkout, number++ % 3);
+            add(plan, checkout, paidInTime.test(checkout.order()) ? 0 : 2 - number++ % 2);
         }
     }
 

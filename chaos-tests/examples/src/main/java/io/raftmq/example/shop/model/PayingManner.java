@@ -13,6 +13,11 @@ public enum PayingManner {
     /** Never: the bank has blocked the card. */
     BLOCKED;
 
+    /** Whether the order must end up paid, unless its goods are sold out. */
+    public boolean alwaysPays() {
+        return this == PROMPT || this == BANK_AWAY;
+    }
+
     /** @param roll 0 to 99 */
     static PayingManner of(int roll) {
         if (roll < 70) {

@@ -12,8 +12,11 @@ import java.util.TreeMap;
  * anew from the same seed and finds the same.
  */
 public final class Plan {
-    /** From the checkout until an order that is not paid is closed. */
+    /** The time to pay of late and forgetful customers, whose deadlines are meant to fire. */
     public static final Duration TIME_TO_PAY = Duration.ofSeconds(6);
+    /** Longer than any run, so that only a cancellation ends such a deadline, however slow the machine is. */
+    private static final Duration LONG_TIME_TO_PAY = Duration.ofDays(1);
+
     /** What each customer's account holds at first, in cents. */
     public static final long OPENING_BALANCE = 100_000_000;
 
@@ -62,6 +65,17 @@ public final class Plan {
     /** How the customer pays this order. */
     public PayingManner paying(String order) {
         return PayingManner.of(roll(order, 1));
+    }
+
+    /** From the checkout until the order is closed, if it is still open. */
+    public Duration timeToPay(String order) {
+        return hasLongDeadline(order) ? LONG_TIME_TO_PAY : TIME_TO_PAY;
+    }
+
+    /** Whether the order's deadline cannot fire during a run. */
+    public boolean hasLongDeadline(String order) {
+        PayingManner manner = paying(order);
+        return manner.alwaysPays() || manner == PayingManner.BLOCKED;
     }
 
     /** How long a customer who pays late thinks it over: until a little before the time to pay is over, or after it. */

@@ -7,12 +7,12 @@ import io.raftmq.example.shop.model.Charge;
 import io.raftmq.example.shop.model.Deadline;
 import io.raftmq.example.shop.model.Json;
 import io.raftmq.example.shop.model.Parcel;
-import io.raftmq.example.shop.model.Plan;
 import io.raftmq.example.shop.model.Refund;
 import io.raftmq.example.shop.model.ShopTopics;
 import io.raftmq.example.shop.model.StockOrder;
 import io.raftmq.example.shop.model.StockOrder.Action;
 import io.raftmq.example.shop.service.Orders.Order;
+import java.time.Duration;
 
 /**
  * What the order service tells the others. Each method returns when the cluster has the message, and may be called again: a dedupe key
@@ -38,23 +38,23 @@ final class OrderOutbox implements AutoCloseable {
     }
 
     /** A repeat replaces the pending deadline, because it has the same timer key. */
-    void remindOfDeadline(Order order) {
+    void remindOfDeadline(Order order, Duration timeToPay) {
         send(about(ShopTopics.DEADLINES, order.id())
-                .delay(Plan.TIME_TO_PAY)
+                .delay(timeToPay)
                 .timerKey(order.id())
                 .body(Json.write(new Deadline(order.id()))));
     }
 
-    /** A deadline that has already fired finds the order paid. */
+    /** A deadline that has already fired finds the order paid or closed. */
     void cancelDeadline(Order order) {
         admin.cancelTimers(ShopTopics.DEADLINES, order.id());
     }
 
     /** Long after the time to pay nobody asks the customer any more: the message goes nowhere then. */
-    void charge(Order order) {
+    void charge(Order order, Duration timeToPay) {
         send(about(ShopTopics.CHARGES, order.id())
                 .dedupeKey(order.id())
-                .timeToLive(Plan.TIME_TO_PAY.multipliedBy(3).dividedBy(2))
+                .timeToLive(timeToPay.multipliedBy(3).dividedBy(2))
                 .body(Json.write(new Charge(order.id(), order.customer(), order.cents()))));
     }
 

@@ -77,19 +77,24 @@ final class OrderService implements ShopService {
     private void placed(Checkout checkout) {
         Order order = orders.place(checkout, plan.catalogue().total(checkout.units()));
         outbox.tellStock(order, Action.RESERVE);
-        outbox.remindOfDeadline(order);
+        outbox.remindOfDeadline(order, plan.timeToPay(order.id()));
+        // If the order has ended meanwhile, or before a redelivery, its cancellation may have preceded this deadline.
+        Order now = orders.get(order.id());
+        if (now.is(What.PAID) || now.is(What.CLOSED)) {
+            outbox.cancelDeadline(now);
+        }
     }
 
     private void answered(Reservation answer) {
         if (!answer.reserved()) {
-            orders.close(answer.order(), Orders.SOLD_OUT);
+            outbox.cancelDeadline(orders.close(answer.order(), Orders.SOLD_OUT));
             return;
         }
         Order order = orders.reserve(answer.order());
         // Another state means that this message comes again, or that the order was closed while stock looked for its
         // goods.
         if (order.is(What.RESERVED)) {
-            outbox.charge(order);
+            outbox.charge(order, plan.timeToPay(order.id()));
         }
     }
 
@@ -115,6 +120,7 @@ final class OrderService implements ShopService {
     private ConsumeResult onRefused(MessageView letter) {
         String order = letter.keys().get(0);
         close(order, "payment refused");
+        outbox.cancelDeadline(orders.get(order));
         return ConsumeResult.SUCCESS;
     }
 

@@ -66,7 +66,7 @@ final class Orders implements AutoCloseable {
         return order.is(What.PLACED) || order.is(What.RESERVED) ? step(order, What.CLOSED, why) : order;
     }
 
-    private Order get(String id) {
+    synchronized Order get(String id) {
         Order order = orders.get(id);
         if (order == null) {
             throw new IllegalStateException(id + " was never placed");

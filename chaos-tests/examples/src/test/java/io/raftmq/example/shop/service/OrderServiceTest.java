@@ -43,6 +43,19 @@ class OrderServiceTest {
         }
     }
 
+    @Test
+    void aSoldOutOrderKeepsNoDeadlineEvenIfItsCheckoutIsRedelivered(@TempDir Path dir) throws Exception {
+        Plan plan = new Plan(1, 1);
+        try (var unused = new OrderService(fake(RaftMqClient.class), dir.resolve("orders"), plan)) {
+            deliver(ShopTopics.CHECKOUTS, plan.checkouts().get(0));
+            deliver(ShopTopics.RESERVATIONS, new Reservation("order-00001", false));
+            assertThat(timers).isEmpty();
+
+            deliver(ShopTopics.CHECKOUTS, plan.checkouts().get(0));
+            assertThat(timers).isEmpty();
+        }
+    }
+
     private void deliver(String topic, Record event) {
         byte[] body = Json.write(event).getBytes(UTF_8);
         listeners
