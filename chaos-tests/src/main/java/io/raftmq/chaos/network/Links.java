@@ -72,6 +72,10 @@ public final class Links {
         return gates.stream().mapToLong(Gate::spoiled).sum();
     }
 
+    boolean isAnyCut() {
+        return gates.values().stream().anyMatch(Gate::isShut);
+    }
+
     Gate gate(int from, int to) {
         return gates.computeIfAbsent(new Direction(from, to), absent -> new Gate());
     }

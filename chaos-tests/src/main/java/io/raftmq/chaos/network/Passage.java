@@ -82,7 +82,7 @@ final class Passage {
         close(onward);
     }
 
-    private static void close(Socket socket) {
+    static void close(Socket socket) {
         try {
             socket.close();
         } catch (IOException e) {

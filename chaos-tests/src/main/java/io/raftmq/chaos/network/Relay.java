@@ -2,6 +2,7 @@ package io.raftmq.chaos.network;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -19,6 +20,7 @@ final class Relay implements AutoCloseable {
     private final IntFunction<InetAddress> addressOf;
     private final ServerSocket listener;
     private final Set<Passage> passages = ConcurrentHashMap.newKeySet();
+    private volatile boolean wasRefused;
 
     /**
      * Begins to listen.
@@ -65,6 +67,12 @@ final class Relay implements AutoCloseable {
     }
 
     private void connect(Socket dialled) {
+        // Everybody keeps dialling a node that is down. Who it is takes long to find out, and matters only behind a
+        // cut.
+        if (wasRefused && !links.isAnyCut() && !isNodeListening()) {
+            Passage.close(dialled);
+            return;
+        }
         int from = source.of((InetSocketAddress) dialled.getRemoteSocketAddress(), (InetSocketAddress)
                 dialled.getLocalSocketAddress());
         Socket onward = new Socket();
@@ -76,14 +84,26 @@ final class Relay implements AutoCloseable {
             links.gate(node, from).pass(0);
             onward.bind(new InetSocketAddress(addressOf.apply(from), 0));
             onward.connect(inside);
+            wasRefused = false;
             passage.run();
         } catch (IOException refused) {
+            wasRefused = refused instanceof ConnectException;
             passage.close();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             passage.close();
         } finally {
             passages.remove(passage);
+        }
+    }
+
+    private boolean isNodeListening() {
+        try (Socket probe = new Socket()) {
+            probe.connect(inside);
+            wasRefused = false;
+            return true;
+        } catch (IOException refused) {
+            return false;
         }
     }
 

@@ -3,28 +3,35 @@ package io.raftmq.chaos.network;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
-/** Knows the processes of the nodes, and reads in {@code /proc} which of them has a connection's other end. */
+/**
+ * Knows the processes of the nodes, and reads in {@code /proc} which of them has a connection's other end.
+ * That is slow, so the connections that arrive meanwhile share the next reading. Thread-safe.
+ */
 public final class SocketOwners implements Source {
     private static final Path TABLE = Path.of("/proc/net/tcp");
     private static final Path IPV6_TABLE = Path.of("/proc/net/tcp6");
     /** How that table begins an IPv4 address on a dual-stack socket. */
     private static final String MAPPED = "0000000000000000FFFF0000";
 
-    private static final int LOCAL = 1;
-    private static final int REMOTE = 2;
     private static final int INODE = 9;
 
     private final Supplier<Map<Integer, Long>> pids;
+
+    private volatile Reading latest = new Reading();
 
     /** @param pids the nodes' process ids at this moment */
     public SocketOwners(Supplier<Map<Integer, Long>> pids) {
@@ -38,53 +45,68 @@ public final class SocketOwners implements Source {
 
     @Override
     public int of(InetSocketAddress from, InetSocketAddress to) {
-        try {
-            Optional<String> inode = inodeOf(TABLE, hex(from), hex(to));
-            if (inode.isEmpty() && Files.isReadable(IPV6_TABLE)) {
-                inode = inodeOf(IPV6_TABLE, MAPPED + hex(from), MAPPED + hex(to));
+        Reading tooOld = latest; // it may have begun before this connection existed
+        synchronized (this) {
+            if (latest.equals(tooOld)) {
+                latest = new Reading();
             }
-            if (inode.isPresent()) {
-                Path socket = Path.of("socket:[" + inode.get() + "]");
-                for (Map.Entry<Integer, Long> node : pids.get().entrySet()) {
-                    if (hasOpen(node.getValue(), socket)) {
-                        return node.getKey();
-                    }
-                }
-            }
-            return Links.CLIENTS;
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + TABLE, e);
+            Reading reading = latest;
+            return reading.inode(IPV6_TABLE, MAPPED + hex(from), MAPPED + hex(to))
+                    .or(() -> reading.inode(TABLE, hex(from), hex(to)))
+                    .flatMap(inode -> reading.owner(inode, pids.get()))
+                    .orElse(Links.CLIENTS);
         }
     }
 
-    private static Optional<String> inodeOf(Path table, String local, String remote) throws IOException {
-        List<String> lines = Files.readAllLines(table);
-        return lines.stream()
-                .filter(line -> line.contains(local))
-                .map(line -> line.strip().split("\\s+"))
-                .filter(field -> field.length > INODE && field[LOCAL].equals(local) && field[REMOTE].equals(remote))
-                .map(field -> field[INODE])
-                .findFirst();
+    /** The files of {@code /proc}, each read when it is first needed. */
+    private static final class Reading {
+        private final Map<Path, List<String>> tables = new HashMap<>();
+        private final Map<Long, Set<Path>> filesByPid = new HashMap<>();
+
+        Optional<String> inode(Path table, String local, String remote) {
+            String ends = local + " " + remote;
+            return tables.computeIfAbsent(table, SocketOwners::lines).stream()
+                    .filter(line -> line.contains(ends))
+                    .map(line -> line.strip().split("\\s+", -1)[INODE])
+                    .findFirst();
+        }
+
+        Optional<Integer> owner(String inode, Map<Integer, Long> pids) {
+            Path socket = Path.of("socket:[" + inode + "]");
+            return pids.entrySet().stream()
+                    .filter(node -> filesByPid
+                            .computeIfAbsent(node.getValue(), SocketOwners::openFiles)
+                            .contains(socket))
+                    .map(Map.Entry::getKey)
+                    .findFirst();
+        }
     }
 
-    private static boolean hasOpen(long pid, Path socket) {
+    private static List<String> lines(Path table) {
+        try {
+            return Files.isReadable(table) ? Files.readAllLines(table) : List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + table, e);
+        }
+    }
+
+    private static Set<Path> openFiles(long pid) {
+        Set<Path> files = new HashSet<>();
         try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc", String.valueOf(pid), "fd"))) {
             for (Path descriptor : open) {
-                if (isLinkTo(descriptor, socket)) {
-                    return true;
-                }
+                target(descriptor).ifPresent(files::add);
             }
-            return false;
-        } catch (IOException gone) {
-            return false;
+            return files;
+        } catch (IOException | DirectoryIteratorException gone) {
+            return Set.of();
         }
     }
 
-    private static boolean isLinkTo(Path descriptor, Path target) throws IOException {
+    private static Optional<Path> target(Path descriptor) throws IOException {
         try {
-            return Files.readSymbolicLink(descriptor).equals(target);
+            return Optional.of(Files.readSymbolicLink(descriptor));
         } catch (NoSuchFileException closed) {
-            return false;
+            return Optional.empty();
         }
     }
 

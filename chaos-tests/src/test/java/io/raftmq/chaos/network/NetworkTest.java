@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +30,7 @@ class NetworkTest {
 
     private ServerSocket listener;
     private Network network;
+    private final AtomicInteger lookups = new AtomicInteger();
 
     static boolean addressesAreThere() {
         return Network.available();
@@ -37,7 +39,10 @@ class NetworkTest {
     @BeforeEach
     void openTheWay() throws IOException {
         listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-        network = new Network(3, (from, to) -> PEER);
+        network = new Network(3, (from, to) -> {
+            lookups.incrementAndGet();
+            return PEER;
+        });
         network.open(NODE, listener.getLocalPort());
     }
 
@@ -141,6 +146,24 @@ class NetworkTest {
             network.links().heal();
             dialled.getOutputStream().write(7);
             assertThat(read(accepted.join()).join()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void refusesForANodeThatIsDownWithoutLookupsUnlessALinkIsCut() throws Exception {
+        listener.close();
+        for (int i = 0; i < 3; i++) {
+            try (Socket dialled = dial()) {
+                assertThat(read(dialled).join()).isEqualTo(-1);
+            }
+        }
+        assertThat(lookups).hasValue(1);
+
+        network.links().part(NODE, PEER);
+        try (Socket dialled = dial()) {
+            awaitSpoiled(0);
+            network.links().heal();
+            assertThat(read(dialled).join()).isEqualTo(-1);
         }
     }
 

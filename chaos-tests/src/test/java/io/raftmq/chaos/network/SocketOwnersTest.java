@@ -19,12 +19,15 @@ class SocketOwnersTest {
     }
 
     private static int dialler(Map<Integer, Long> pids) throws Exception {
+        return dialler(new SocketOwners(() -> pids));
+    }
+
+    private static int dialler(SocketOwners owners) throws Exception {
         try (ServerSocket listener = new ServerSocket(0, 1, HERE);
                 Socket dialled = new Socket(HERE, listener.getLocalPort());
                 Socket accepted = listener.accept()) {
-            return new SocketOwners(() -> pids)
-                    .of((InetSocketAddress) accepted.getRemoteSocketAddress(), (InetSocketAddress)
-                            accepted.getLocalSocketAddress());
+            return owners.of((InetSocketAddress) accepted.getRemoteSocketAddress(), (InetSocketAddress)
+                    accepted.getLocalSocketAddress());
         }
     }
 
@@ -32,6 +35,14 @@ class SocketOwnersTest {
     void findsTheProcessThatHasTheOtherEnd() throws Exception {
         assertThat(dialler(Map.of(1, 1L << 40, 2, ProcessHandle.current().pid())))
                 .isEqualTo(2);
+    }
+
+    @Test
+    void aLaterConnectionGetsANewReading() throws Exception {
+        SocketOwners owners =
+                new SocketOwners(() -> Map.of(2, ProcessHandle.current().pid()));
+        assertThat(dialler(owners)).isEqualTo(2);
+        assertThat(dialler(owners)).isEqualTo(2);
     }
 
     @Test
