@@ -15,6 +15,13 @@ public final class BrokerCommand {
     private static final String MAIN = "io.raftmq.broker.Main";
     private static final int USUAL_NODES = 3;
 
+    /** A node under faults lives for a minute, in which interpreting costs more than compiling early with little inlining. */
+    private static final List<String> QUICK_COMPILATION = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:CompileThresholdScaling=0.25",
+            "-XX:C1MaxInlineSize=6",
+            "-XX:ReservedCodeCacheSize=128m");
+
     private BrokerCommand() {}
 
     /** The command line of {@code server --config FILE}. */
@@ -29,7 +36,7 @@ public final class BrokerCommand {
             flags.add("-ea:io.raftmq...");
         }
         if (fewCores()) {
-            flags.add("-XX:TieredStopAtLevel=1");
+            flags.addAll(QUICK_COMPILATION);
         }
         return java(
                 flags,

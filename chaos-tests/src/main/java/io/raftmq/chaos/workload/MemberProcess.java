@@ -14,8 +14,12 @@ import java.util.function.Consumer;
 
 /** A {@link LocalMember} in a process of its own, so that it can be killed. It reports through its standard output. */
 public final class MemberProcess {
-    private static final List<String> JVM =
-            List.of("-Xms16m", "-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    private static final List<String> JVM = List.of(
+            "-Xms16m",
+            "-Xmx64m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider");
     private static final String STARTED = "member started: ";
     private static final String CALLED = "member called: ";
 

@@ -6,6 +6,10 @@ import java.nio.file.Path;
 
 /** Prepares the class archive that the scripts give to every node and command. */
 final class BrokerClasses {
+    /** For JVMs that live for about a minute: they compile early, with little inlining. */
+    static final String JVM_OPTIONS = "-ea:io.raftmq... -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25"
+            + " -XX:C1MaxInlineSize=6 -XX:ReservedCodeCacheSize=128m";
+
     private static boolean prepared;
 
     private BrokerClasses() {}
@@ -25,6 +29,6 @@ final class BrokerClasses {
             }
             prepared = true;
         }
-        return "-ea:io.raftmq... -XX:TieredStopAtLevel=1";
+        return JVM_OPTIONS;
     }
 }

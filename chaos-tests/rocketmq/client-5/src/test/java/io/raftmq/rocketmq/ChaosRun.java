@@ -37,9 +37,7 @@ public record ChaosRun(String workload, Class<?> clients, List<String> kinds) {
         builder.environment().put("RAFTMQ_NO_BUILD", "yes");
         String loops = Broker.FORCED_LOOPS == null ? "" : " -Dchaos.loops=" + Broker.FORCED_LOOPS;
         builder.environment()
-                .put(
-                        "RAFTMQ_JVM_OPTS",
-                        "-ea:io.raftmq... -XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + directory + loops);
+                .put("RAFTMQ_JVM_OPTS", BrokerClasses.JVM_OPTIONS + " -Djava.io.tmpdir=" + directory + loops);
         builder.environment()
                 .put("RAFTMQ_ROCKETMQ_CLIENTS", writeClientArguments(directory).toString());
 
@@ -64,8 +62,9 @@ public record ChaosRun(String workload, Class<?> clients, List<String> kinds) {
     }
 
     private Path writeClientArguments(Path directory) throws IOException {
-        List<String> arguments = new ArrayList<>(
-                List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true"));
+        List<String> arguments =
+                new ArrayList<>(List.of("-Xmx256m", "-XX:+UseSerialGC", "-Djava.net.preferIPv4Stack=true"));
+        arguments.addAll(List.of(BrokerClasses.JVM_OPTIONS.split(" ")));
         // The JVM's own warnings would go to standard output, among the reports.
         arguments.addAll(List.of("-Xlog:disable", "-Xlog:all=warning:stderr"));
         ClientEnvironment.PROPERTIES.forEach((key, value) -> arguments.add("-D" + key + "=" + value));
