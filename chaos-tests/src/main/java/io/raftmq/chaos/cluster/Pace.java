@@ -44,8 +44,13 @@ public final class Pace {
 
     /** A worker's pause between two operations. */
     public static void pause(long nanos) {
+        pause(nanos, 1);
+    }
+
+    /** The pause before a step that costs as much as several operations. */
+    public static void pause(long nanos, int operations) {
         LockSupport.parkNanos(nanos);
-        for (long paused = nanos; paused < IDLE_NANOS && isLongWait(); paused += CHECK_NANOS) {
+        for (long paused = nanos; paused < operations * IDLE_NANOS && isLongWait(); paused += CHECK_NANOS) {
             LockSupport.parkNanos(CHECK_NANOS);
         }
     }

@@ -111,7 +111,7 @@ final class GroupLife {
             if (i >= SLOTS) {
                 changeTopic();
                 send();
-                Pace.pause(random.nextInt(100) * 1_000_000L);
+                Pace.pause(random.nextInt(100) * 1_000_000L, BURST);
                 ends.remove(0).run();
             }
             ends.add(start(i % SLOTS, endings.get(i)));

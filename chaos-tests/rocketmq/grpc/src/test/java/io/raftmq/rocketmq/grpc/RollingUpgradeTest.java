@@ -42,6 +42,8 @@ class RollingUpgradeTest {
     /** Twice the number of Raft groups: the partitions, the classic group's retry topic, two programs' topics and the metadata. */
     private static final int STATE_CHECKS = 2 * (PARTITIONS + 4);
 
+    private static final int SCRAPE_PAUSE_MS = 400;
+
     /** A full drain waits up to 30 s at each node for the gRPC client's route poll. RollingRestartTest covers that. */
     private static final String SHORT_DRAIN = "rocketmq.drain-time=2s";
 
@@ -118,9 +120,11 @@ class RollingUpgradeTest {
             before.add(metric(node, "raftmq_state_checks_total"));
         }
         for (String node : nodes) {
-            await(
-                    "state checks on " + node,
-                    () -> metric(node, "raftmq_state_checks_total") >= before.get(nodes.indexOf(node)) + STATE_CHECKS);
+            double wanted = before.get(nodes.indexOf(node)) + STATE_CHECKS;
+            await("state checks on " + node, () -> {
+                Thread.sleep(SCRAPE_PAUSE_MS);
+                return metric(node, "raftmq_state_checks_total") >= wanted;
+            });
             assertThat(metric(node, "raftmq_state_mismatches_total")).as(node).isZero();
         }
     }

@@ -34,8 +34,11 @@ final class UpgradeTraffic implements AutoCloseable {
     static final String TOPIC = "orders";
     static final List<String> CLIENTS = List.of("native", "classic", "grpc");
 
-    private static final int PAUSE_MS = 25;
-    private static final int PROGRESS = 20;
+    /** By default the load leaves CPU time for a starting node on two cores. */
+    private static final int PAUSE_MS = 1_000 / Integer.getInteger("chaos.pace", 4);
+
+    /** Includes a message that fails. */
+    private static final int PROGRESS = 10;
 
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final Set<Delivery> failed = ConcurrentHashMap.newKeySet();
