@@ -142,17 +142,22 @@ final class Subscriptions {
         List<Filter> declared = new ArrayList<>();
         registered.apply(group).ifPresent(known -> declared.addAll(SubscribedFilters.awaited(known, name)));
         Conflict conflict = conflictsOf(group).get(topic);
+        List<Selector> live = new ArrayList<>();
         if (conflict != null) {
-            conflict.holders().keySet().forEach(selector -> declared.add(selector.filter()));
+            live.addAll(conflict.holders().keySet());
         } else if (declared.stream().anyMatch(filter -> Canaries.isCanary(filter, property))) {
             // Without a conflict, all members subscribe alike.
             for (Member member : sharing(members.apply(group)).stream().limit(1).toList()) {
-                Optional<Selector> live = of(member, topic);
-                if (live.isEmpty()) {
+                Optional<Selector> common = of(member, topic);
+                if (common.isEmpty()) {
                     return Canaries.NONE; // a departed canary ends only while the topic has a subscriber
                 }
-                declared.add(live.get().filter());
+                live.add(common.get());
             }
+        }
+        live.forEach(selector -> declared.add(selector.filter()));
+        if (!live.isEmpty() && live.stream().allMatch(selector -> selector.isCanary(property))) {
+            declared.add(Filter.ALL); // the next stable member may want more than one that has just left
         }
         return Canaries.among(declared, property);
     }

@@ -3,6 +3,7 @@ package io.raftmq.broker.gateway.remoting.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.StoredProperties;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.consume.PullFilter.Verdict;
@@ -239,6 +240,26 @@ class SubscriptionsTest {
                 .containsExactly("gray");
         assertThat(subscriptions.withCanaries(Optional.empty(), "g", join("b", "t", "*")))
                 .isEmpty();
+    }
+
+    @Test
+    void allOtherMessagesWaitAsSoonAsTheLastStableMemberLeaves() {
+        canaryProperty = "env";
+        registered = Optional.of(new ConsumerGroup(
+                "g", GroupMode.QUEUE_BOUND, 1, 1, 0, new TreeMap<>(Map.of("t", "a")), new TreeMap<>()));
+        FilterSplits splits = new FilterSplits(subscriptions, () -> true, () -> 0);
+        Member canary = join("canary", "t", "SQL92", "env = 'gray'");
+        Member stable = join("stable", "t", "a");
+        long narrow = splits.of("g", "t", stable).orElseThrow().getOwn();
+        long unmarked = subscriptions.canaries("g", "t").effective(Filter.ALL).id();
+        assertThat(splits.of("g", "t", canary).orElseThrow().getOthersList()).containsExactly(narrow);
+
+        members.remove(stable);
+        subscriptions.changed("g");
+
+        assertThat(splits.of("g", "t", canary).orElseThrow().getOthersList())
+                .as("its successor may want more tags")
+                .containsExactlyInAnyOrder(narrow, unmarked);
     }
 
     @Test
