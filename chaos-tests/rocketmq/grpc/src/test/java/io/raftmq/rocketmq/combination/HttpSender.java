@@ -26,9 +26,7 @@ record HttpSender(Cluster cluster) implements Sender {
             fields.put(message.lite ? "liteTopic" : "messageGroup", message.messageGroup());
         }
         switch (message.kind) {
-            case TIMER, SUPERSEDED, REPLACEMENT ->
-                fields.put(
-                        "deliverAt", cluster.timeline.instant(message.dueAt()).toString());
+            case TIMER, SUPERSEDED, REPLACEMENT -> fields.putAll(timing(message));
             case EXPIRING -> fields.put("ttl", TrackedMessage.TIME_TO_LIVE.toSeconds() + "s");
             default -> {}
         }
@@ -42,6 +40,21 @@ record HttpSender(Cluster cluster) implements Sender {
         } else {
             post(node, "topics/" + message.topic + "/messages", fields);
         }
+    }
+
+    /**
+     * An HTTP send does not carry its sender's clock. A delivery time that is stored while all clocks are behind therefore follows
+     * their correction only after the grace period, which outlasts a history. A delay keeps its duration.
+     */
+    private Map<String, String> timing(TrackedMessage message) {
+        boolean wrongClocks = cluster
+                .timeline
+                .during(message.topic, message.sentAt - Excuses.RECOVERY_MS, message.sentAt, Timeline.Effect.FAULT)
+                .stream()
+                .anyMatch(event -> event.name().startsWith(Fault.ALL_CLOCKS_STEP.name()));
+        return wrongClocks
+                ? Map.of("delay", (message.dueAt() - message.sentAt) + "ms")
+                : Map.of("deliverAt", cluster.timeline.instant(message.dueAt()).toString());
     }
 
     static String post(String node, String path, Map<String, Object> fields) throws Exception {
