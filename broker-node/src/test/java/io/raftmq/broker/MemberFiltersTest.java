@@ -271,6 +271,41 @@ class MemberFiltersTest {
     }
 
     @Test
+    void aCanaryKeepsWhatOnlyTheNextStableMemberWants() throws Exception {
+        setCanaryProperty("env");
+        member("a", 0).close();
+        try (SimpleConsumer canary = member(GRAY, 0)) {
+            send("key", "b1");
+            send(null, "g1");
+            canary.ack(expect(canary, "g1"));
+            assertThat(progress().filtered()).isZero();
+
+            try (SimpleConsumer successor = client.simpleConsumer(options("a || b", 0))) {
+                expect(successor, "b1");
+            }
+        }
+    }
+
+    @Test
+    void aStableMemberSkipsTheUnwantedMessagesThatHoldUpACanary() throws Exception {
+        setCanaryProperty("env");
+        try (SimpleConsumer stable = member("a", 0);
+                SimpleConsumer canary = member(GRAY, 0)) {
+            send("key", "x1", "x2", "g1", "x3", "g2", "a1");
+            send(null, "g0");
+            canary.ack(expect(canary, "g0"));
+
+            FutureTask<List<MessageView>> parked =
+                    new FutureTask<>(() -> stable.receive(10, LEASE, Duration.ofSeconds(30)));
+            new Thread(parked).start();
+            canary.ack(expect(canary, "g1"));
+            canary.ack(expect(canary, "g2"));
+            assertThat(parked.get()).extracting(MessageView::bodyAsString).containsExactly("a1");
+            assertThat(progress().filtered()).isEqualTo(3);
+        }
+    }
+
+    @Test
     void aParkedReceiveFollowsTheCanaryProperty() throws Exception {
         try (SimpleConsumer stable = member("*", 0);
                 SimpleConsumer idle = member(GRAY, 0)) {

@@ -51,7 +51,9 @@ public final class SubscribedFilters {
         if (canaries.isEmpty()) {
             return selection(group, topic, own);
         }
-        List<Filter> awaited = canaries.othersThan(own, List.of());
+        // A canary skips nothing: the stable members may have just left, and their successors may want more.
+        List<Filter> awaited =
+                canaries.othersThan(own, Canaries.isCanary(own, canaries.property()) ? List.of(Filter.ALL) : List.of());
         List<Filter> retired = new ArrayList<>(canaries.othersThan(
                 own,
                 group.sets().filtersOf(topic).stream().map(FilterCache::get).toList()));
