@@ -239,6 +239,41 @@ class WrongClockTest {
         assertTimersFireIn(1, GRACE);
     }
 
+    /** The born time of an HTTP send is its node's. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDeliveryTimeWithoutItsSendersClockFollowsACorrectionAfterTheGracePeriod(boolean byRestart) {
+        restart(0);
+        p.produce(1);
+        step(-YEAR);
+        send(message(trueMs + errorMs, trueMs + MINUTE));
+        send(message(trueMs + errorMs, trueMs + GRACE + HOUR));
+        if (byRestart) {
+            restart(0);
+        } else {
+            step(0);
+        }
+        run(GRACE - 1);
+        assertThat(p.machine.waiting().pendingTimers())
+                .as("either change may be the wrong one")
+                .isEqualTo(2);
+        run(1);
+        assertThat(p.machine.waiting().pendingTimers()).isEqualTo(1);
+        assertTimersFireIn(1, HOUR);
+    }
+
+    @Test
+    void aWrongDateThatReturnsForAWhileFiresNoTimer() {
+        restart(YEAR);
+        p.produce(1);
+        step(0);
+        send(message(trueMs + 10 * HOUR));
+        step(YEAR);
+        run(HOUR);
+        step(0);
+        assertTimersFireIn(1, 9 * HOUR);
+    }
+
     @Test
     void aTimerThatCameDueInAnOutageFiresAtOnce() {
         restart(0);
@@ -358,10 +393,14 @@ class WrongClockTest {
 
     /** From a producer whose clock is right. */
     private CheckedBatch message(long deliverAtMs) {
+        return message(trueMs, deliverAtMs);
+    }
+
+    private static CheckedBatch message(long bornMs, long deliverAtMs) {
         RecordBatchBuilder builder = new RecordBatchBuilder(ByteBufAllocator.DEFAULT, 64);
         builder.append(new MessageRecord(
                 0,
-                trueMs,
+                bornMs,
                 new byte[1],
                 null,
                 List.of(),

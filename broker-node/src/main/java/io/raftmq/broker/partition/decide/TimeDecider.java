@@ -63,7 +63,7 @@ public final class TimeDecider {
             next = followsSteps() ? next.setBack(-aheadMs) : next;
         } else if (aheadMs > STEP_MS && lastMs > 0 && !head.pauses().isPaused()) {
             long errorMs = followsSteps() ? Math.min(aheadMs, knownError(aheadMs)) : 0;
-            next = errorMs > 0 ? next.setForward(errorMs) : next;
+            next = errorMs > 0 ? setForward(errorMs, knownMs) : next;
             if (aheadMs - errorMs >= Jump.LONG_MS) {
                 next = next.with(Jump.gap(knownMs, knownMs + aheadMs - errorMs));
             }
@@ -82,7 +82,7 @@ public final class TimeDecider {
                 byMs < 0
                         ? timeline().setBack(-byMs)
                         : knownError(byMs) > 0
-                                ? timeline().setForward(byMs)
+                                ? setForward(byMs, nowMs)
                                 : timeline().with(Jump.step(nowMs, byMs)),
                 nowMs);
     }
@@ -128,8 +128,18 @@ public final class TimeDecider {
     private void change(Timeline next, long nowMs) {
         graceCountedAtMs = nowMs;
         retiming.restart();
-        // Timers whose release is in flight come back if that fails.
-        pipeline.timeline(next.retiming(pipeline.view().head.held().timed() > 0 || !pipeline.isIdle()), nowMs);
+        pipeline.timeline(next.retiming(mayHaveTimers()), nowMs);
+    }
+
+    /** Timers whose release is in flight come back if that fails. */
+    private boolean mayHaveTimers() {
+        return pipeline.view().head.held().timed() > 0 || !pipeline.isIdle();
+    }
+
+    /** Corrects clocks that were behind. An empty step counts the grace period after which all delivery times follow them. */
+    private Timeline setForward(long byMs, long nowMs) {
+        Timeline corrected = timeline().setForward(byMs);
+        return mayHaveTimers() ? corrected.with(Jump.step(nowMs, 0)) : corrected;
     }
 
     /** How far the clocks were behind, if an earlier step or a producer's clock shows that this advance corrects them; else 0. */

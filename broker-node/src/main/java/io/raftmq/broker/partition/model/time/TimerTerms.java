@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.model.time;
 
+import java.util.List;
+
 /**
  * When a timer was asked for, from which its due time is computed again after the clocks have changed.
  *
@@ -34,7 +36,17 @@ public record TimerTerms(long delayMs, long clockMs) {
             boolean senderKnewBetter =
                     Math.abs(bornMs - (startMs + timeline.offsetMs())) < Math.abs(bornMs - (clockMs - delayMs));
             dueMs = senderKnewBetter ? clockMs - timeline.offsetMs() + doubtedMs : dueMs - trustedStepsMs;
+            if (hasSettledSince(heldMs, timeline)) {
+                dueMs = Math.min(dueMs, clockMs - timeline.offsetMs());
+            }
         }
         return Math.max(0, dueMs);
+    }
+
+    /** Whether the clocks have jumped since then, and all those grace periods have ended. */
+    private static boolean hasSettledSince(long timeMs, Timeline timeline) {
+        List<Jump> later =
+                timeline.jumps().stream().filter(jump -> jump.atMs() >= timeMs).toList();
+        return !later.isEmpty() && later.stream().noneMatch(Jump::inGrace);
     }
 }
