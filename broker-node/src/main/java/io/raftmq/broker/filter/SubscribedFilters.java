@@ -51,9 +51,12 @@ public final class SubscribedFilters {
         if (canaries.isEmpty()) {
             return selection(group, topic, own);
         }
-        // A canary skips nothing: the stable members may have just left, and their successors may want more.
-        List<Filter> awaited =
-                canaries.othersThan(own, Canaries.isCanary(own, canaries.property()) ? List.of(Filter.ALL) : List.of());
+        List<Filter> awaited = new ArrayList<>(canaries.othersThan(own, List.of()));
+        if (Canaries.isCanary(own, canaries.property()) && !canaries.stable().contains(Filter.ALL)) {
+            // A canary skips nothing: the stable members may have just left, and their successors may want more.
+            // ALL is the only filter whose results outlast the receives that lack it.
+            awaited.add(Filter.ALL);
+        }
         List<Filter> retired = new ArrayList<>(canaries.othersThan(
                 own,
                 group.sets().filtersOf(topic).stream().map(FilterCache::get).toList()));

@@ -2,8 +2,11 @@ package io.raftmq.broker.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.client.wire.proto.GroupMode;
+import io.raftmq.meta.model.ConsumerGroup;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,6 +72,20 @@ class CanariesTest {
     @Test
     void canariesAloneAwaitAStableMemberThatWantsEverything() {
         assertThat(Canaries.among(List.of(GRAY), "env")).isEqualTo(Canaries.among(List.of(GRAY, Filter.ALL), "env"));
+    }
+
+    /** A receive discards the results of the filters that it lacks, so two parked ones would evaluate them in turn forever. */
+    @Test
+    void bothVersionsEvaluateTheSameFilters() {
+        Filter stable = FilterCache.get("paid");
+        Canaries canaries = Canaries.among(List.of(stable, GRAY), "env");
+        ConsumerGroup group =
+                new ConsumerGroup("g", GroupMode.SHARED, 1, 1, 0, new TreeMap<>(Map.of("t", "paid")), new TreeMap<>());
+
+        assertThat(SubscribedFilters.selection(group, "t", stable, canaries).awaited())
+                .containsExactly(GRAY);
+        assertThat(SubscribedFilters.selection(group, "t", GRAY, canaries).awaited())
+                .containsExactly(canaries.effective(stable), Filter.ALL);
     }
 
     private static Filter sql(String condition) {
