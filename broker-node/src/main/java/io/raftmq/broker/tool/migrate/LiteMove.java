@@ -133,7 +133,7 @@ final class LiteMove {
         if (ahead) {
             throw new MigrationException(
                     "it already has positions in topic " + partition.topic().name()
-                            + " here, so it has probably moved. To set them back, add --allow-repeats");
+                            + " here: it has moved, or its move was interrupted. To set them again, add --allow-repeats");
         } else if (repeats > 0) {
             throw new MigrationException(partition
                     + " has messages that it has consumed behind others that it has not. To miss none it must receive "
