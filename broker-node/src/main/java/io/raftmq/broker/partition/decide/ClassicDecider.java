@@ -2,7 +2,6 @@ package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.decide.FormerOwners.Client;
 import io.raftmq.broker.partition.decide.OffsetReads.Committer;
-import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.model.group.ClassicMarks;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -11,14 +10,11 @@ import io.raftmq.broker.partition.model.group.SendBacks;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicAction;
-import io.raftmq.client.wire.proto.ClassicFilters;
 import io.raftmq.client.wire.proto.ClassicOrigin;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ReadFence;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +35,12 @@ public final class ClassicDecider {
     private final LostPositions lost;
     private final DeferredOffsets deferred;
 
+    private final ClassicQueues queues;
     private final QueueLocks locks;
+    private final SplitGroups splits;
     private final FormerOwners formerOwners;
     private final FirstPulls firstPulls;
     private final PassedOffsets passed;
-
-    /** The groups whose filters read side by side. */
-    private final Map<String, FilterPositions> splits = new HashMap<>();
 
     private final StaleCommits stale = new StaleCommits();
 
@@ -72,10 +67,16 @@ public final class ClassicDecider {
         this.opener = opener;
         this.takeover = takeover;
         this.lost = new LostPositions(applied);
+        this.queues = new ClassicQueues(pipeline, applied, opener, reads, takeover, deferred);
         this.locks = new QueueLocks(pipeline, applied);
+        this.splits = new SplitGroups(pipeline, applied, queues, locks);
         this.formerOwners = new FormerOwners(pipeline, applied);
         this.firstPulls = new FirstPulls(pipeline, applied, reads, lost);
         this.passed = new PassedOffsets(pipeline.limits().maxGroups());
+    }
+
+    public SplitGroups splits() {
+        return splits;
     }
 
     /**
@@ -103,17 +104,17 @@ public final class ClassicDecider {
             return refused;
         }
         // Whatever is stored drops expired locks: every new leader would count them as renewed.
-        ClassicQueue queue = locks.live(name, find(name), now.leadingMs());
+        ClassicQueue queue = locks.live(name, queues.find(name), now.leadingMs());
         if (request.getAction() == ClassicAction.CLASSIC_SENT_BACK && pipeline.keepsLedgers()) {
-            return store(name, sentBack(request, queue), version, now);
+            return queues.store(name, sentBack(request, queue), version, now);
         }
         noteReader(request, queue, now);
-        FilterPositions split = request.hasFilters() ? split(name, request.getFilters(), queue) : null;
+        FilterPositions split = request.hasFilters() ? splits.positions(name, request.getFilters(), queue) : null;
         if (request.getMovedFrom() > 0 && pipeline.keepsLedgers()) { // marks came with the same feature level
             stale.moved(name, request.getFilters().getOwn(), request.getConnection());
             queue = queue.with(
                     queue.marks().withMovedFrom(Math.max(queue.marks().movedFrom(), request.getMovedFrom())));
-            store(name, queue, version, now);
+            queues.store(name, queue, version, now);
         } else if (isInDoubt(request, queue)) {
             if (stale.ignores(request, queue)) {
                 return pipeline.afterAll(split == null ? queue : split.view(queue, request.getFilters(), false));
@@ -127,15 +128,16 @@ public final class ClassicDecider {
             queue = takeQueue(request, queue, version, now);
         }
         if (split != null) {
-            return decideSplit(request, split, queue, version, now);
+            return splits.decide(request, split, queue, version, now);
         }
         String client = request.getClientId();
         return switch (request.getAction()) {
             case CLASSIC_QUERY -> pipeline.afterAll(FormerOwners.view(request, queue, now.groupMs()));
             case CLASSIC_ADVANCE, CLASSIC_SEEK, CLASSIC_OVERWRITE -> commit(request, queue, version, now);
             case CLASSIC_LOCK ->
-                store(name, locks.take(name, queue, client, QueueLocks.WHOLE_QUEUE, now.leadingMs()), version, now);
-            case CLASSIC_UNLOCK -> store(name, locks.release(queue, client), version, now);
+                queues.store(
+                        name, locks.take(name, queue, client, QueueLocks.WHOLE_QUEUE, now.leadingMs()), version, now);
+            case CLASSIC_UNLOCK -> queues.store(name, locks.release(queue, client), version, now);
             case CLASSIC_RESUME, CLASSIC_SENT_BACK, UNRECOGNIZED ->
                 Checks.refusal("unknown action " + request.getActionValue());
         };
@@ -151,7 +153,7 @@ public final class ClassicDecider {
             return queue;
         }
         next = FormerOwners.admit(Client.of(query), next);
-        store(query.getGroup(), next, version, now);
+        queues.store(query.getGroup(), next, version, now);
         return next;
     }
 
@@ -168,7 +170,7 @@ public final class ClassicDecider {
             return true;
         }
         for (String name : locks.overdueGroups(now.leadingMs())) {
-            store(name, locks.age(name, find(name), now.leadingMs()), 0, now);
+            queues.store(name, locks.age(name, queues.find(name), now.leadingMs()), 0, now);
         }
         return locks.watchesAny();
     }
@@ -214,18 +216,18 @@ public final class ClassicDecider {
     /** A broadcasting client that has never read this queue must begin at its start. Where the list is incomplete, all are believed. */
     private Decision<ClassicQueue> resume(ClassicQueueRequest request, long version, Now now) {
         String name = request.getGroup();
-        ClassicQueue queue = find(name);
+        ClassicQueue queue = queues.find(name);
         ClassicMarks marks = queue.marks().withBroadcaster(request.getClientId());
         boolean complete = pipeline.keepsLedgers()
                 && marks.broadcasters().size() <= MAX_BROADCASTERS
                 && marks.fit()
-                && !takeover.isOfOtherKind(opener.find(name), ClassicQueue.EPOCH);
+                && !queues.isOfOtherKind(name);
         if (complete && !marks.equals(queue.marks())) {
             long start = pipeline.view().head.logStart();
             if (request.getOffset() > start) {
                 return pipeline.afterAll(queue.resetTo(start));
             }
-            Decision<ClassicQueue> stored = store(name, queue.with(marks), version, now);
+            Decision<ClassicQueue> stored = queues.store(name, queue.with(marks), version, now);
             if (stored instanceof Decision.Refused) {
                 return stored;
             }
@@ -233,99 +235,21 @@ public final class ClassicDecider {
         return pipeline.afterAll(queue.resetSeen());
     }
 
-    private @Nullable FilterPositions split(String name, ClassicFilters filters, ClassicQueue queue) {
-        if (!filters.getSplit() && !queue.marks().split()) {
-            return null;
-        }
-        if (splits.size() > pipeline.limits().maxGroups()) {
-            splits.keySet()
-                    .removeIf(group -> !group.equals(name)
-                            && (pipeline.view().groups.subscriptionVersion(group) < 0
-                                    || applied.groups.dormant().find(group) != null));
-        }
-        FilterPositions split = splits.computeIfAbsent(name, key -> new FilterPositions(queue));
-        split.follow(queue);
-        return split;
-    }
-
-    private Decision<ClassicQueue> decideSplit(
-            ClassicQueueRequest request, FilterPositions split, ClassicQueue queue, long version, Now now) {
-        String name = request.getGroup();
-        String client = request.getClientId();
-        long own = request.getFilters().getOwn();
-        long lock = QueueLocks.filterOf(request.getFilters());
-        boolean reader = split.isReader(client, own);
-        if (own != 0 && !reader) {
-            // It may follow this filter's position, and later return to its former filter.
-            split.dismiss(client);
-        }
-        ClassicQueue next = queue.with(queue.marks().withSplit(true));
-        switch (request.getAction()) {
-            case CLASSIC_LOCK -> {
-                if (own != 0 || queue.holder().equals(client)) {
-                    next = locks.take(name, next, client, lock, now.leadingMs());
-                }
-            }
-            case CLASSIC_UNLOCK -> next = locks.release(next, client);
-            case CLASSIC_ADVANCE, CLASSIC_SEEK -> {
-                if (own != 0 && !client.isEmpty() && queue.holder().equals(client)) {
-                    // A lock from before the split keeps all filters out, until it becomes that of its holder's filter.
-                    next = locks.take(name, next, client, lock, now.leadingMs());
-                }
-                long start = pipeline.view().head.logStart();
-                long offset = Math.max(request.getOffset(), start);
-                if (queue.offset() != CommittedOffset.NONE && queue.offset() < start && !reader) {
-                    next = next.at(start);
-                } else if (reader
-                        && QueueLocks.rival(next, client, lock).isEmpty()
-                        && (!request.getOnlyIfHolder()
-                                || QueueLocks.holder(next, lock).equals(client))
-                        && (request.getAction() == ClassicAction.CLASSIC_SEEK
-                                || offset >= split.of(own)
-                                || split.keepsPosition(request.getFilters(), offset))) {
-                    if (isOutOfRange(request)) {
-                        return outOfRange(request);
-                    }
-                    next = next.at(split.commit(client, request.getFilters(), offset));
-                }
-            }
-            default -> {
-                return pipeline.afterAll(
-                        split.view(queue, request.getFilters(), own != 0 && !reader && queue.offset() >= 0));
-            }
-        }
-        Decision<ClassicQueue> stored = store(name, next, version, now);
-        return stored instanceof Decision.Refused
-                ? stored
-                : pipeline.afterAll(split.view(next, request.getFilters(), false));
-    }
-
-    private boolean isOutOfRange(ClassicQueueRequest commit) {
-        return commit.getOffset() < 0 || commit.getOffset() > applied.head.endOffset();
-    }
-
-    private Decision<ClassicQueue> outOfRange(ClassicQueueRequest commit) {
-        return new Decision.Refused<>(
-                ErrorCode.OFFSET_OUT_OF_RANGE,
-                "offset " + commit.getOffset() + " is not between 0 and the end offset " + applied.head.endOffset(),
-                0);
-    }
-
     private Decision<ClassicQueue> commit(ClassicQueueRequest request, ClassicQueue queue, long version, Now now) {
         String name = request.getGroup();
         long start = pipeline.view().head.logStart();
         if (request.getFromStart() && queue.offset() == CommittedOffset.NONE) {
-            return store(name, queue.resetTo(start), version, now);
+            return queues.store(name, queue.resetTo(start), version, now);
         }
         if (queue.resetPending() && queue.offset() < start && request.getAction() != ClassicAction.CLASSIC_OVERWRITE) {
             // A client that is moved asks for the stored offset, and would be moved again forever.
-            return store(name, queue.at(start), version, now);
+            return queues.store(name, queue.at(start), version, now);
         }
         if (request.getOnlyIfHolder() && !queue.holder().equals(request.getClientId())) {
             return pipeline.afterAll(queue);
         }
-        if (isOutOfRange(request)) {
-            return outOfRange(request);
+        if (queues.isOutOfRange(request)) {
+            return queues.outOfRange(request);
         }
         String rival = QueueLocks.rival(queue, request.getClientId(), QueueLocks.WHOLE_QUEUE);
         if (!rival.isEmpty()) {
@@ -346,7 +270,7 @@ public final class ClassicDecider {
         long offset = Math.max(request.getOffset(), start);
         if (request.getAction() == ClassicAction.CLASSIC_OVERWRITE) {
             pulled.remove(name);
-            return store(name, queue.at(offset), Committer.TOOL, version, now);
+            return queues.store(name, queue.at(offset), Committer.TOOL, version, now);
         }
         ClassicQueue next = queue.with(queue.marks().withSplit(false));
         if (queue.marks().split()
@@ -365,17 +289,17 @@ public final class ClassicDecider {
         boolean ignored = next.resetPending() || (push && offset < queue.offset());
         next = ignored ? next : lost.expire(next.at(offset), now.groupMs());
         if (!push && !ignored && reads.passesUnfetched(name, offset)) {
-            return store(name, next, Committer.SEEKER, version, now);
+            return queues.store(name, next, Committer.SEEKER, version, now);
         }
         return request.getUnawaited() && !request.hasFilters() && defer(name, next, version, now)
                 ? new Decision.Done<>(next)
-                : store(name, next, version, now);
+                : queues.store(name, next, version, now);
     }
 
     /** Defers a commit that changes nothing but the offset, and moves it forward. */
     private boolean defer(String name, ClassicQueue next, long version, Now now) {
         ConsumerGroup group = opener.find(name);
-        ClassicQueue queue = latest(group);
+        ClassicQueue queue = queues.latest(group);
         return group != null
                 && mayDefer(group, queue)
                 && version <= group.subscriptionVersion()
@@ -404,18 +328,18 @@ public final class ClassicDecider {
         String name = fence.getGroup();
         if (fence.getClassic().getBroadcast()) {
             return lost.arePossible(now.groupMs())
-                    ? lost.check(fence.getClassic(), offset, findForPull(name), now.groupMs())
+                    ? lost.check(fence.getClassic(), offset, queues.findForPull(name), now.groupMs())
                     : null;
         }
         if (opener.isFull() && opener.find(name) == null) {
             return opener.tooManyGroups(); // its commits would be refused, and the client would not notice
         }
-        if (takeover.isOfOtherKind(opener.find(name), ClassicQueue.EPOCH)) {
+        if (queues.isOfOtherKind(name)) {
             // The gateway then asks for the offset, which converts the group.
             return new Decision.Refused<>(ErrorCode.POSITION_RESET, "group " + name + " has had other consumers", 0);
         }
         Decision.Refused<ClassicQueue> busy = pipeline.refused();
-        ClassicQueue queue = locks.live(name, findForPull(name), now.leadingMs());
+        ClassicQueue queue = locks.live(name, queues.findForPull(name), now.leadingMs());
         ClassicPull pull = fence.getClassic();
         boolean split = pull.hasFilters()
                 && (pull.getFilters().getSplit() || queue.marks().split());
@@ -431,7 +355,7 @@ public final class ClassicDecider {
             pulled.remove(pulled.keySet().iterator().next());
         }
         if (refused == null && (pull.hasDeliveredTo() || passed.has(name)) && offset <= applied.head.endOffset()) {
-            passed.pulled(name, pull, split, offset, filter -> committed(name, queue, filter));
+            passed.pulled(name, pull, split, offset, filter -> splits.committed(name, queue, filter));
         }
         if (refused == null && queue.marks().movedFrom() > 0 && offset <= applied.head.endOffset()) {
             stale.pulled(name, pull, offset);
@@ -442,7 +366,7 @@ public final class ClassicDecider {
                     && !FormerOwners.isUnlisted(Client.of(pull), queue)
                     && !FormerOwners.hasOtherFollowers(Client.of(pull), queue, now.groupMs())) {
                 // Only a seek leads there, which also replaces the position that the client commits.
-                store(name, queue.with(queue.marks().withMovedFrom(0)), 0, now);
+                queues.store(name, queue.with(queue.marks().withMovedFrom(0)), 0, now);
             }
         }
         return refused;
@@ -453,22 +377,13 @@ public final class ClassicDecider {
         if (!passed.has(group)) {
             return 0;
         }
-        ClassicQueue queue = of(applied.groups.find(group, applied.head.logStart()));
-        return queue.resetPending() ? 0 : passed.of(group, filter -> committed(group, queue, filter));
-    }
-
-    private long committed(String group, ClassicQueue queue, long filter) {
-        FilterPositions split = filter == PassedOffsets.WHOLE_QUEUE ? null : splits.get(group);
-        return Math.max(0, split == null ? queue.offset() : split.of(filter));
+        ClassicQueue queue = queues.applied(group);
+        return queue.resetPending() ? 0 : passed.of(group, filter -> splits.committed(group, queue, filter));
     }
 
     /** Messages between the committed offset and this one are in flight. 0 if it is unknown. */
     public long pulledOffset(String group) {
-        return !pulled.containsKey(group)
-                        || of(applied.groups.find(group, applied.head.logStart()))
-                                .resetPending()
-                ? 0
-                : pulled.get(group);
+        return !pulled.containsKey(group) || queues.applied(group).resetPending() ? 0 : pulled.get(group);
     }
 
     private Decision.@Nullable Refused<ClassicQueue> checkWholePull(
@@ -490,7 +405,7 @@ public final class ClassicDecider {
         if (offset != Math.max(queue.offset(), applied.head.logStart()) || pull.getPrefetched()) {
             return wasReset(name);
         }
-        store(
+        queues.store(
                 name,
                 follow(name, pull, formerOwners.refresh(queue, pull.getRecreated(), now.groupMs()), now)
                         .resetSeen(),
@@ -513,7 +428,7 @@ public final class ClassicDecider {
             return pull.getClientId().isEmpty() ? null : wasReset(name);
         }
         if (opener.find(name) != null) {
-            store(name, follow(name, pull, queue, now), 0, now);
+            queues.store(name, follow(name, pull, queue, now), 0, now);
         }
         return null;
     }
@@ -532,7 +447,7 @@ public final class ClassicDecider {
     /** A client begins at its filter's position. One whose filter is not known yet may read, but its commits do not count. */
     private Decision.@Nullable Refused<ClassicQueue> checkSplitPull(
             String name, ClassicPull pull, long offset, ClassicQueue queue, Now now) {
-        FilterPositions split = split(name, pull.getFilters(), queue);
+        FilterPositions split = splits.positions(name, pull.getFilters(), queue);
         long own = pull.getFilters().getOwn();
         if (split == null || own == 0) {
             return lost.check(pull, offset, queue, now.groupMs());
@@ -550,71 +465,22 @@ public final class ClassicDecider {
                     ErrorCode.POSITION_RESET, "this filter of group " + name + " is at another offset", 0);
         }
         ClassicQueue next = follow(name, pull, formerOwners.refresh(queue, pull.getRecreated(), now.groupMs()), now);
-        store(name, next.resetSeen().with(next.marks().withSplit(true)), 0, now);
+        queues.store(name, next.resetSeen().with(next.marks().withSplit(true)), 0, now);
         split.admit(pull.getClientId(), own, offset);
         return null;
-    }
-
-    /** What to search for matches after a pull beside canaries. */
-    public List<UnsearchedRange> dueSearches(ReadFence fence, long offset, Now now) {
-        ClassicFilters filters = fence.getClassic().getFilters();
-        FilterPositions split = filters.getDeclared() == 0 ? null : runningSplit(fence.getGroup());
-        return split != null
-                        && split.isReader(fence.getClassic().getClientId(), filters.getOwn())
-                        && offset <= applied.head.endOffset()
-                ? split.dueSearches(filters, offset, applied.head.logStart(), now.leadingMs())
-                : List.of();
-    }
-
-    /**
-     * Moves a filter that matches nothing of its range before {@code next}. Returns whether the search should go on from there.
-     *
-     * @param matched whether it matches the message at {@code next}
-     */
-    public boolean passUnmatched(String group, UnsearchedRange range, long next, boolean matched) {
-        FilterPositions split = runningSplit(group);
-        return split != null && split.passUnmatched(range, next, matched);
-    }
-
-    /** Raises the group's offset after a search, at most to the pull's: later messages may be for filters that the pull did not know. */
-    public void storeLowest(ReadFence fence, long pulledOffset, Now now) {
-        String name = fence.getGroup();
-        FilterPositions split = runningSplit(name);
-        if (split != null) {
-            ClassicQueue queue = locks.live(name, find(name), now.leadingMs());
-            long lowest = Math.min(pulledOffset, split.lowest(fence.getClassic().getFilters()));
-            if (lowest > queue.offset()) {
-                store(name, queue.at(lowest), 0, now);
-                split.follow(find(name));
-            }
-        }
-    }
-
-    /** Null unless the group is split, and its offset may move. */
-    private @Nullable FilterPositions runningSplit(String name) {
-        FilterPositions split = splits.get(name);
-        if (split == null
-                || pipeline.refused() != null
-                || takeover.isOfOtherKind(opener.find(name), ClassicQueue.EPOCH)) {
-            return null;
-        }
-        ClassicQueue queue = find(name);
-        split.follow(queue);
-        return queue.marks().split() && !queue.resetPending() && queue.offset() != CommittedOffset.NONE ? split : null;
     }
 
     /** Gives a group that must read this queue from its start an offset there, as a pending reset if the pull asks for another. In a split topic the first pull sets the start for all filters. */
     public void startWithPull(ReadFence fence, long offset, long version, Now now) {
         boolean fromStart = fence.getClassic().getFromStart();
-        boolean split = fence.getClassic().getFilters().getSplit() || splits.containsKey(fence.getGroup());
+        boolean split = fence.getClassic().getFilters().getSplit() || splits.contains(fence.getGroup());
         if (fence.getClassic().getBroadcast()
                 || pipeline.refused() != null
                 || !(fromStart || split || mustRepeat(fence, offset, now))) {
             return;
         }
-        ClassicQueue queue = find(fence.getGroup());
-        if (queue.offset() == CommittedOffset.NONE
-                && !takeover.isOfOtherKind(opener.find(fence.getGroup()), ClassicQueue.EPOCH)) {
+        ClassicQueue queue = queues.find(fence.getGroup());
+        if (queue.offset() == CommittedOffset.NONE && !queues.isOfOtherKind(fence.getGroup())) {
             long start = pipeline.view().head.logStart();
             long first = fromStart
                     ? start
@@ -624,7 +490,7 @@ public final class ClassicDecider {
                 queue = queue.with(queue.marks().withSplit(true));
             }
             queue = formerOwners.refresh(queue, fence.getClassic().getRecreated(), now.groupMs());
-            store(fence.getGroup(), first == offset ? queue.at(first) : queue.resetTo(first), version, now);
+            queues.store(fence.getGroup(), first == offset ? queue.at(first) : queue.resetTo(first), version, now);
         }
     }
 
@@ -633,7 +499,7 @@ public final class ClassicDecider {
         return pull.getOwnOffset()
                 && pull.getOrigin() == ClassicOrigin.CLASSIC_KEPT
                 && !pull.getLite()
-                && firstPulls.mustRepeat(pull.getClientId(), offset, find(fence.getGroup()), now.groupMs());
+                && firstPulls.mustRepeat(pull.getClientId(), offset, queues.find(fence.getGroup()), now.groupMs());
     }
 
     /** Whether the pull needs {@link #storeFirstPull}: it is the first of its group, or the first in a split. */
@@ -641,7 +507,7 @@ public final class ClassicDecider {
         if (!fence.hasClassic() || fence.getClassic().getBroadcast()) {
             return false;
         }
-        ClassicQueue queue = of(applied.groups.find(fence.getGroup(), applied.head.logStart()));
+        ClassicQueue queue = queues.applied(fence.getGroup());
         return firstPulls.beginsGroup(fence.getClassic(), queue) || FirstPulls.beginsSplit(fence.getClassic(), queue);
     }
 
@@ -649,17 +515,15 @@ public final class ClassicDecider {
     public @Nullable ProposedEntry storeFirstPull(ReadFence fence, long offset, long version, Now now) {
         String name = fence.getGroup();
         ClassicPull pull = fence.getClassic();
-        if (mayBeNative(pull.getClientId(), version)
-                || pipeline.refused() != null
-                || takeover.isOfOtherKind(opener.find(name), ClassicQueue.EPOCH)) {
+        if (mayBeNative(pull.getClientId(), version) || pipeline.refused() != null || queues.isOfOtherKind(name)) {
             return null;
         }
-        ClassicQueue queue = find(name);
+        ClassicQueue queue = queues.find(name);
         if (FirstPulls.beginsSplit(pull, queue)) {
-            store(name, queue.with(queue.marks().withSplit(true)), version, now);
+            queues.store(name, queue.with(queue.marks().withSplit(true)), version, now);
         } else if (firstPulls.beginsGroup(pull, queue)) {
             long first = firstPulls.start(name, pull, offset, queue, now.groupMs());
-            store(name, queue.with(queue.marks().withFirstPulled(first)), version, now);
+            queues.store(name, queue.with(queue.marks().withFirstPulled(first)), version, now);
         }
         return pipeline.latest();
     }
@@ -683,15 +547,13 @@ public final class ClassicDecider {
     public void verifyWithPull(ReadFence fence, long offset, long version, Now now) {
         String name = fence.getGroup();
         String client = fence.getClassic().getClientId();
-        if (client.isEmpty()
-                || pipeline.refused() != null
-                || takeover.isOfOtherKind(opener.find(name), ClassicQueue.EPOCH)) {
+        if (client.isEmpty() || pipeline.refused() != null || queues.isOfOtherKind(name)) {
             return;
         }
-        ClassicQueue queue = locks.live(name, find(name), now.leadingMs());
+        ClassicQueue queue = locks.live(name, queues.find(name), now.leadingMs());
         if (lost.isUnverified(client, queue, now.groupMs())
                 && lost.check(fence.getClassic(), offset, queue, now.groupMs()) == null) {
-            store(name, queue.with(lost.verify(client, queue.marks())), version, now);
+            queues.store(name, queue.with(lost.verify(client, queue.marks())), version, now);
         }
     }
 
@@ -707,7 +569,7 @@ public final class ClassicDecider {
             return;
         }
         ConsumerGroup group = opener.find(fence.getGroup());
-        ClassicQueue queue = latest(group);
+        ClassicQueue queue = queues.latest(group);
         boolean deferrable = group != null && !pull.hasFilters() && mayDefer(group, queue);
         if (deferrable
                 ? pull.getCommitOffset() > queue.offset()
@@ -732,51 +594,5 @@ public final class ClassicDecider {
     private static Decision.Refused<ClassicQueue> fenced(String name, String holder) {
         return new Decision.Refused<>(
                 ErrorCode.FENCED, "client " + holder + " holds the lock of group " + name + " on this queue", 0);
-    }
-
-    private Decision<ClassicQueue> store(String name, ClassicQueue wanted, long version, Now now) {
-        return store(name, wanted, Committer.CLASSIC, version, now);
-    }
-
-    private Decision<ClassicQueue> store(String name, ClassicQueue wanted, Committer by, long version, Now now) {
-        if (wanted.equals(find(name))) {
-            return pipeline.afterAll(wanted);
-        }
-        long time = pipeline.time(now.groupMs());
-        ConsumerGroup group = opener.findOrOpen(name, version, time);
-        if (group == null) {
-            return opener.tooManyGroups();
-        }
-        Decision.Refused<ClassicQueue> refused = takeover.beforeCommit(group, wanted.offset(), time);
-        if (refused != null) {
-            return refused;
-        }
-        deferred.discard(name);
-        return new Decision.Await<>(
-                reads.commit(
-                        group,
-                        wanted.offset(),
-                        by,
-                        new CommitOffset(
-                                group.number(), FirstPulls.expire(wanted).stored()),
-                        time),
-                wanted);
-    }
-
-    private ClassicQueue findForPull(String name) {
-        return pipeline.refused() == null ? find(name) : of(applied.groups.find(name, applied.head.logStart()));
-    }
-
-    private ClassicQueue find(String name) {
-        return latest(opener.find(name));
-    }
-
-    private ClassicQueue latest(@Nullable ConsumerGroup group) {
-        return ClassicQueue.of(group == null ? CommittedOffset.NOTHING : deferred.latest(group));
-    }
-
-    private static ClassicQueue of(@Nullable ConsumerGroup group) {
-        CommittedOffset stored = group == null ? null : group.committed();
-        return ClassicQueue.of(stored == null ? CommittedOffset.NOTHING : stored);
     }
 }

@@ -2,7 +2,7 @@ package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.SubscribedFilters;
-import io.raftmq.broker.partition.decide.ClassicDecider;
+import io.raftmq.broker.partition.decide.SplitGroups;
 import io.raftmq.broker.partition.decide.UnsearchedRange;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.replica.read.Sifted;
@@ -43,7 +43,7 @@ final class UnmatchedSearch {
     static void startIfDue(FetchRequest fetch, PartitionRuntime partition, LeaderContext leader, MetadataImage image) {
         ReadFence pull = fetch.getFence();
         for (UnsearchedRange range :
-                leader.leader().classic().dueSearches(pull, fetch.getOffset(), leader.classicNow())) {
+                leader.leader().classic().splits().dueSearches(pull, fetch.getOffset(), leader.classicNow())) {
             String topic = image.topic(fetch.getTopicUid()).map(Topic::name).orElse("");
             image.group(pull.getGroup())
                     .flatMap(group -> SubscribedFilters.effective(
@@ -86,11 +86,11 @@ final class UnmatchedSearch {
                     next,
                     failure.getMessage());
         }
-        ClassicDecider classic = leader.leader().classic();
-        if (classic.passUnmatched(pull.getGroup(), range, next, matched) && next > from) {
+        SplitGroups splits = leader.leader().classic().splits();
+        if (splits.passUnmatched(pull.getGroup(), range, next, matched) && next > from) {
             step(range.startingAt(next), Math.min(STEP_BATCHES, 4 * batches.size()));
         } else {
-            classic.storeLowest(pull, range.to(), leader.classicNow());
+            splits.storeLowest(pull, range.to(), leader.classicNow());
         }
     }
 }

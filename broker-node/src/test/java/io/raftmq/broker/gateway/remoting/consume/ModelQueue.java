@@ -210,7 +210,7 @@ final class ModelQueue {
         if (classic.verifiesClients(partition.now)) {
             classic.verifyWithPull(fence, offset, 1, now());
         }
-        for (UnsearchedRange range : classic.dueSearches(fence, offset, now())) {
+        for (UnsearchedRange range : classic.splits().dueSearches(fence, offset, now())) {
             filters.apply(range.filter()).ifPresent(filter -> searches.add(() -> search(fence, range, filter)));
         }
         if (classic.isFirstPull(fence) && classic.storeFirstPull(fence, offset, 1, now()) != null) {
@@ -233,8 +233,8 @@ final class ModelQueue {
         while (next < end() && !filter.test(messages.get((int) next))) {
             next++;
         }
-        partition.leader.classic().passUnmatched(GROUP, range, next, next < end());
-        partition.leader.classic().storeLowest(pull, range.to(), now());
+        partition.leader.classic().splits().passUnmatched(GROUP, range, next, next < end());
+        partition.leader.classic().splits().storeLowest(pull, range.to(), now());
     }
 
     void finishSearches() {
