@@ -3,6 +3,8 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
 import io.raftmq.client.Diagnosis;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
@@ -19,6 +21,7 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TransactionDecision;
 import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
+import io.raftmq.simulation.Host;
 import io.raftmq.simulation.Simulation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,6 +123,43 @@ class ClockJumpsTest {
             assertThat(QueueReader.read(client, "orders", 6))
                     .allSatisfy(message -> assertThat(Duration.between(message.bornTime(), message.storeTime()))
                             .isBetween(DELAY.minusMillis(500), DELAY.plusMillis(500)));
+        }
+    }
+
+    /** The gateway follows a step at once, and the leader only after it has confirmed it. */
+    @Test
+    void aClassicKeyedTimerThatIsAlreadyDueFiresJustAfterAStep() throws Exception {
+        try (TestCluster cluster =
+                        new TestCluster(dir, 1, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0"));
+                RemotingProbe probe =
+                        new RemotingProbe(cluster.node(1).rocketMq().brokerAddress(), null)) {
+            long uid = cluster.createTopic("orders", 1);
+            cluster.produce(uid, 0);
+            cluster.host(1).shiftClock(Duration.ofHours(8));
+            for (String timer : List.of("TIMER_DELIVER_MS", "TIMER_DELAY_MS", "TIMER_DELAY_SEC")) {
+                Command send = new RemotingRequests("orders", "shop", "client", uid)
+                        .of(310, "properties", RemotingSamples.properties("raftmq.timer-key", timer, timer, "0"));
+                assertThat(probe.ask(send).code()).isZero();
+            }
+            Thread.sleep(400);
+            assertThat(cluster.fetchAll(uid)).hasSize(4);
+        }
+    }
+
+    @Test
+    void aDelayOfZeroOrLessEndsAtOnceThoughTheSendersClockIsAhead() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 1, Map.of());
+                RaftMqClient client = RaftMqClient.connect(cluster.bootstrap());
+                Producer producer = client.producer()) {
+            long uid = cluster.createTopic("orders", 1);
+            Host sender = new Host("sender");
+            sender.shiftClock(Duration.ofHours(8));
+            for (Duration delay : List.of(Duration.ZERO, DELAY.negated())) {
+                sender.call(() -> producer.send(
+                        Message.builder("orders").body("due").delay(delay).build()));
+            }
+            Thread.sleep(400);
+            assertThat(cluster.fetchAll(uid)).hasSize(2);
         }
     }
 

@@ -297,8 +297,11 @@ public final class BatchingProducer implements Producer {
     /** A message that is sent promptly keeps its whole delay, so that equal delays end in the order of their sends. */
     private static long delayMs(Message message) {
         Duration delay = message.delay();
-        if (delay == null || delay.isNegative()) {
+        if (delay == null) {
             return 0;
+        }
+        if (delay.isNegative() || delay.isZero()) {
+            return 1; // with 0, the leader would wait for the time that this clock shows
         }
         long wholeMs = delay.plusNanos(999_999).toMillis();
         long leftMs = millis(message.deliverAt()) - System.currentTimeMillis();

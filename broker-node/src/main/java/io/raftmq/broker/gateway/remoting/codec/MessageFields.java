@@ -65,9 +65,12 @@ public final class MessageFields {
         } else if (deliverAt != MessageRecord.UNSET) {
             properties.put(TIMER_USED, Long.toString(deliverAt));
         }
-        boolean relative =
-                level > 0 || properties.containsKey("TIMER_DELAY_SEC") || properties.containsKey("TIMER_DELAY_MS");
-        long delayMs = relative && deliverAt != MessageRecord.UNSET ? deliverAt - nowMs : 0;
+        // A time from this node's clock travels as a delay, since the leader's clock may differ. 0 means no delay.
+        boolean relative = level > 0
+                || deliverAt == nowMs
+                || properties.containsKey("TIMER_DELAY_SEC")
+                || properties.containsKey("TIMER_DELAY_MS");
+        long delayMs = relative && deliverAt != MessageRecord.UNSET ? Math.max(1, deliverAt - nowMs) : 0;
         return record(sent, envelope, properties, deliverAt, level, delayMs);
     }
 

@@ -74,7 +74,7 @@ final class GroupTopics {
                 null,
                 (int) Math.min(Integer.MAX_VALUE, message.reconsumeTimes() + 1L),
                 MessageRecord.UNSET,
-                level > 0 ? delays.delayMs(level) : 0);
+                level > 0 ? Math.max(1, delays.delayMs(level)) : 0);
     }
 
     /** Such a topic has one partition, unless an administrator added more. */

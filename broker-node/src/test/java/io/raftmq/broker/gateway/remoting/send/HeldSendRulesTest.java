@@ -138,4 +138,14 @@ class HeldSendRulesTest {
     private static SendHeader header(String topic, int reconsumeTimes, Map<String, String> properties) {
         return new SendHeader("shop", topic, 4, 0, 0, 1, 0, properties, reconsumeTimes, 2, false);
     }
+
+    @Test
+    void aRetryAtALevelWithoutDelayDoesNotWaitForThisNodesClock() {
+        FoundMessage failed = new FoundMessage(
+                null, new StoredMessageWriter.Place("orders", 7, 0, 9, false), 1, MessageRecord.ofBody(1, new byte[1]));
+
+        assertThat(GroupTopics.copy(failed, "origin", 1, DelayTable.parse("0s 5s"), 500)
+                        .delayMs())
+                .isOne();
+    }
 }
