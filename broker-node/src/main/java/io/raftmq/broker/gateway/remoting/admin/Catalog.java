@@ -10,18 +10,25 @@ import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.route.Routes;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
+import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.SystemTopic;
+import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** The topics and groups that a user may see, under the names that RocketMQ clients use. */
 final class Catalog {
+    /** Well below the 3 s that clients wait for a change. */
+    private static final Duration SPREAD_WAIT = Duration.ofMillis(500);
+
     private final GatewayContext context;
 
     Catalog(GatewayContext context) {
@@ -34,6 +41,27 @@ final class Catalog {
      */
     CompletableFuture<MetadataImage> catchUp(Exchange exchange) {
         return context.topics().find(exchange, TopicNames.AUTO_CREATE).handle((none, thrown) -> exchange.image());
+    }
+
+    /**
+     * As {@link #catchUp}, and gives the other nodes a moment to do the same. Their routes come from their local copies, and a tool that
+     * writes back a stale route undoes the last change.
+     */
+    CompletableFuture<MetadataImage> catchUpEverywhere(Exchange exchange) {
+        MetadataRequest lookUp =
+                MetadataRequest.newBuilder().addTopics(TopicNames.AUTO_CREATE).build();
+        CompletableFuture<?>[] calls = exchange.image().nodes().values().stream()
+                .filter(node -> node.alive()
+                        && node.client().port() != 0
+                        && node.id() != context.node().config().nodeId())
+                .map(node -> context.node()
+                        .links()
+                        .call(node.client().host(), node.client().port(), ApiKey.METADATA, lookUp, SPREAD_WAIT))
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<Boolean> others = CompletableFuture.allOf(calls)
+                .handle((done, thrown) -> thrown == null)
+                .completeOnTimeout(false, SPREAD_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        return catchUp(exchange).thenCombine(exchange.onLoop(others), (image, caughtUp) -> image);
     }
 
     /** Queue counts by topic. Every group has a retry topic, because mqadmin finds groups by them. */

@@ -71,7 +71,7 @@ final class TopicChangeHandlers {
                         .map(config -> TopicDeclaration.read(config, retentionMs, image.featureLevel()))
                         .toList())
                 .thenCompose(all -> FanOut.each(all, exchange.connection().loop(), wanted -> apply(exchange, wanted)))
-                .thenCompose(applied -> catalog.catchUp(exchange))
+                .thenCompose(applied -> catalog.catchUpEverywhere(exchange))
                 .thenApply(image -> exchange.request().success());
     }
 
@@ -93,12 +93,13 @@ final class TopicChangeHandlers {
         });
     }
 
-    private static CompletableFuture<Command> delete(Exchange exchange) {
+    private CompletableFuture<Command> delete(Exchange exchange) {
         DeleteTopicRequest delete = DeleteTopicRequest.newBuilder()
                 .setName(TopicNames.toNative(exchange.request().text("topic")))
                 .build();
         return unless(ErrorCode.UNKNOWN_TOPIC, exchange.call(Request.of(ApiKey.DELETE_TOPIC, delete)))
-                .thenApply(deleted -> exchange.request().success());
+                .thenCompose(deleted -> catalog.catchUpEverywhere(exchange))
+                .thenApply(image -> exchange.request().success());
     }
 
     /** Whether the call made a change; false if it failed with {@code alreadyDone}. */
