@@ -345,6 +345,11 @@ public final class PartitionLeader {
         }
     }
 
+    /** After a transfer that was prepared has been refused. */
+    public void resumeLeasing() {
+        receive.restUntil(0);
+    }
+
     /** The first offset of which {@code group} must know whether it passes its filter; -1 if it has not begun here. */
     public long siftFrom(String group) {
         ConsumerGroup found = opener.find(group);

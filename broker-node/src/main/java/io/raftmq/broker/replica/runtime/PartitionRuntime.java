@@ -48,8 +48,10 @@ public final class PartitionRuntime implements GroupListener {
     private static final int ENTRY_BYTES = 256;
 
     private static final int RETRY_WHEN_FULL_MS = 50;
-    /** A handover that comes to nothing holds up consumers for no longer. */
-    private static final int REST_BEFORE_HANDOVER_MS = 500;
+    /** How long a transfer waits for what has been decided to commit. */
+    private static final int HANDOVER_WAIT_MS = 500;
+    /** Leasing stays paused until the transfer has begun or is refused, but no longer than this. */
+    private static final int MAX_LEASE_PAUSE_MS = 3_000;
 
     /** Reads and stops go on without the deferred offsets if the partition cannot commit, as on full disks. */
     private static final int AWAIT_OFFSETS_MS = 500;
@@ -294,11 +296,16 @@ public final class PartitionRuntime implements GroupListener {
             if (context == null) {
                 ready.complete(null);
             } else {
-                context.prepareHandover(REST_BEFORE_HANDOVER_MS, () -> ready.complete(null));
+                context.prepareHandover(MAX_LEASE_PAUSE_MS, () -> ready.complete(null));
             }
         });
-        return ready.completeOnTimeout(null, REST_BEFORE_HANDOVER_MS, TimeUnit.MILLISECONDS)
-                .thenComposeAsync(done -> from.transferLeadership(to), loops.handovers());
+        return ready.completeOnTimeout(null, HANDOVER_WAIT_MS, TimeUnit.MILLISECONDS)
+                .thenComposeAsync(done -> from.transferLeadership(to), loops.handovers())
+                .whenComplete((begun, refusal) -> {
+                    if (refusal != null || to.equals(from.self())) {
+                        whileLeading(context -> context.leader().resumeLeasing());
+                    }
+                });
     }
 
     /** Deletes expired dedupe keys and claims, if this replica leads. */

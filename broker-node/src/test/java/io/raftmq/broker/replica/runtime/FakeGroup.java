@@ -59,6 +59,8 @@ public final class FakeGroup implements RaftGroup {
     /** Who was last asked to take over. */
     volatile @Nullable PeerAddress successor;
 
+    volatile CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null);
+
     /** A group that nobody listens to: nothing can be committed. */
     public FakeGroup() {
         this.listener = null;
@@ -194,7 +196,7 @@ public final class FakeGroup implements RaftGroup {
     @Override
     public CompletableFuture<Void> transferLeadership(PeerAddress to) {
         successor = to;
-        return CompletableFuture.completedFuture(null);
+        return transfer;
     }
 
     @Override

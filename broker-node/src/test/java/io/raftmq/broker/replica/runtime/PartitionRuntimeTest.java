@@ -427,6 +427,23 @@ class PartitionRuntimeTest {
         });
     }
 
+    @Test
+    void leasingStaysPausedWhileASlowTransferBeginsAndResumesIfItIsRefused() throws Exception {
+        stoppedNanos = System.nanoTime();
+        runtime.onLeaderStart(1);
+        storeTime();
+        group.transfer = new CompletableFuture<>();
+        CompletableFuture<Void> handover = runtime.handOver(new PeerAddress("127.0.0.1", 2, 0));
+        assertThat(receive()).isInstanceOf(Decision.Refused.class);
+
+        stoppedNanos += TimeUnit.SECONDS.toNanos(1);
+        assertThat(receive()).as("this lease would be lost with the leadership").isInstanceOf(Decision.Refused.class);
+
+        group.transfer.completeExceptionally(new IllegalStateException("the successor lags"));
+        await(handover::isDone);
+        assertThat(receive()).isInstanceOf(Decision.Await.class);
+    }
+
     private boolean hasPackedClaims() {
         return group.state().floor(new byte[] {0x3E}, new byte[] {0x3F}, (key, value) -> true);
     }
