@@ -56,8 +56,11 @@ public final class Fixture implements AutoCloseable {
 
     public static synchronized Broker broker() {
         if (broker == null) {
+            // A directory of its own keeps the logs of earlier clusters.
             broker = Broker.start(
-                    "grpc", Integer.getInteger("rocketmq.nodes", 3), "rocketmq.transaction-check-interval=1s");
+                    "grpc-" + NAMES.get(),
+                    Integer.getInteger("rocketmq.nodes", 3),
+                    "rocketmq.transaction-check-interval=1s");
             nativeClient = RaftMqClient.connect(broker.bootstrap());
         }
         return broker;

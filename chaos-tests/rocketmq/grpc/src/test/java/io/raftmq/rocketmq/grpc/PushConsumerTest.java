@@ -8,6 +8,7 @@ import static io.raftmq.rocketmq.grpc.Fixture.receive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.DeadLetterFilter;
+import io.raftmq.simulation.Simulation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,6 +35,7 @@ class PushConsumerTest {
         fixture.push(this::accept);
         Producer producer = fixture.producer();
         List<String> sent = IntStream.range(0, 500).mapToObj(i -> "m" + i).toList();
+        List<Long> terms = leaderTerms();
 
         sent.subList(0, 20)
                 .forEach(body ->
@@ -44,11 +46,21 @@ class PushConsumerTest {
                 .forEach(CompletableFuture::join);
 
         fixture.awaitAcked();
-        assertThat(bodies(received)).containsExactlyInAnyOrderElementsOf(sent);
+        assertThat(bodies(received)).hasSameElementsAs(sent);
+        // On a busy machine a leader can change, and lose the leases that it has not committed.
+        if (Simulation.isActive() || terms.equals(leaderTerms())) {
+            assertThat(bodies(received)).doesNotHaveDuplicates();
+        }
         assertThat(admin().groupProgress(fixture.group, fixture.topic)).allMatch(each -> each.endOffset() > 0);
         var group = admin().describeGroup(fixture.group).orElseThrow();
         assertThat(group.members()).hasSize(2);
         assertThat(group.settings().maxAttempts()).isEqualTo(17);
+    }
+
+    private List<Long> leaderTerms() {
+        return admin().describeTopic(fixture.topic).orElseThrow().partitions().stream()
+                .map(partition -> partition.leaderTerm())
+                .toList();
     }
 
     @Test
