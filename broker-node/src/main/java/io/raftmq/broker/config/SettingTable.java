@@ -14,7 +14,7 @@ public final class SettingTable {
                 A node reads one properties file (`raftmq server --config FILE`). Each key can be overridden in the
                 environment, under the name given here. Unknown keys are refused. `--check-config` prints `OK` or every
                 problem, and exits with status 0 or 1. After `OK` it prints warnings and every value in force.
-                [Settings and files](../operations/settings.md) describes the file's syntax, sizes and durations.
+                [Settings and files](settings.md) describes the file's syntax, sizes and durations.
                 Settings marked **Live** can be [changed without a restart](../operations/settings.md#changing-settings).
 
                 | key | default | what it is | environment |
