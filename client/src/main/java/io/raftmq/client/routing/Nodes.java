@@ -16,9 +16,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster's nodes and where they listen; begins with the bootstrap addresses, which are never forgotten. */
+/** The cluster's nodes and where they listen; begins with the bootstrap addresses, which stay in use. */
 public final class Nodes {
     private final List<Endpoint> bootstrap;
+    private final Set<Endpoint> answeredBootstrap = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Endpoint> byId = new ConcurrentHashMap<>();
     private final AtomicInteger turn = new AtomicInteger();
     private volatile List<Endpoint> all;
@@ -89,6 +90,9 @@ public final class Nodes {
 
     /** That node does serve this client. */
     void served(Endpoint by) {
+        if (bootstrap.contains(by)) {
+            answeredBootstrap.add(by);
+        }
         notServing.remove(by);
         notServing.values().removeIf(failure -> !failure.isOfOneNode()); // who was down may be back
     }
@@ -127,7 +131,7 @@ public final class Nodes {
         }
         alive = Set.copyOf(endpoints);
         standby = Set.copyOf(onStandby);
-        endpoints.addAll(bootstrap);
+        bootstrap.stream().filter(address -> !isOtherPort(address, metadata)).forEach(endpoints::add);
         List<Endpoint> next = new ArrayList<>(endpoints);
         if (!next.equals(all)) {
             Endpoint current = any();
@@ -139,6 +143,17 @@ public final class Nodes {
         if (standby.contains(any()) && metadata.getMetaLeader() > 0) {
             askAnotherAlive(any());
         }
+    }
+
+    /**
+     * Whether a bootstrap address is a node's Raft or HTTP port, as in the command line's default list with a standalone node.
+     * One that has answered is a tunnel or a port mapping with the same address.
+     */
+    private boolean isOtherPort(Endpoint address, MetadataResponse metadata) {
+        String text = address.toString();
+        return !answeredBootstrap.contains(address)
+                && metadata.getNodesList().stream()
+                        .anyMatch(node -> text.equals(node.getRaft()) || text.equals(node.getHttp()));
     }
 
     void learn(LeaderHint hint) {
