@@ -7,6 +7,7 @@ import io.raftmq.broker.gateway.grpc.proto.FilterType;
 import io.raftmq.broker.replica.runtime.Trimmable;
 import io.raftmq.broker.tool.migrate.FakeRocketMq;
 import io.raftmq.broker.tool.migrate.FakeRocketMq.FakeQueue;
+import io.raftmq.client.GroupTrace;
 import io.raftmq.client.PullConsumer;
 import io.raftmq.client.PullConsumerOptions;
 import io.raftmq.client.TopicPartition;
@@ -112,6 +113,16 @@ class MigrationCutoverTest extends MigrationFixture {
         queue.add("late");
         migrate(ONCE).ok();
         assertThat(bodies("limited", 0)).hasSize(4);
+    }
+
+    @Test
+    void aTraceLeavesOutTheMirrorsOwnGroups() {
+        group("traced", source.queue("followed", "a:0").range(0, 3), 1);
+        migrate(ONCE).ok();
+        migrate("group traced").ok();
+        assertThat(client.admin().trace(new TopicPartition("followed", 0), 2).groups())
+                .extracting(GroupTrace::group)
+                .containsExactly("traced");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.raftmq.broker.replica.runtime;
 
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.meta.model.MetadataImage;
 import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,11 @@ public final class MirrorGroups {
     public static final String UNMOVED = PREFIX + "unmoved";
 
     private MirrorGroups() {}
+
+    /** A group that consumers have joined is an application's, whatever its name. */
+    public static boolean includes(MetadataImage image, String group) {
+        return group.startsWith(PREFIX) && image.group(group).isEmpty();
+    }
 
     static boolean hasUnmovedGroups(PartitionMachine machine) {
         CommittedOffset marker = machine.groups().committed(UNMOVED);

@@ -13,6 +13,7 @@ import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 import io.raftmq.broker.partition.query.GroupStory;
 import io.raftmq.broker.partition.query.MessageStories;
 import io.raftmq.broker.replica.runtime.LeaderContext;
+import io.raftmq.broker.replica.runtime.MirrorGroups;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.BatchRefs;
@@ -139,8 +140,10 @@ final class TraceMessageHandler implements ApiHandler<TraceMessageRequest> {
             if (request.getMessageOnly()) {
                 return entry;
             }
-            List<String> names =
-                    stories.groupsAfter(request.getAfterGroup(), access.groups(), request.getMaxGroups() + 1);
+            List<String> names = stories.groupsAfter(
+                    request.getAfterGroup(),
+                    access.groups().and(name -> !MirrorGroups.includes(partitions.image(), name)),
+                    request.getMaxGroups() + 1);
             for (String name : names.subList(0, Math.min(names.size(), request.getMaxGroups()))) {
                 GroupStory story = stories.of(name, offset);
                 if (story != null) {
