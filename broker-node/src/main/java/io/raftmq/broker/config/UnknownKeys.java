@@ -91,6 +91,9 @@ final class UnknownKeys {
                 NO_SETTING + "Raft elects each partition's leader";
             case "autocreatesubscriptiongroup" -> NO_SETTING + "a group is created by its first consumer";
             case "enablepropertyfilter" -> NO_SETTING + "SQL filters are always on";
+            case "tracetopicenable" -> NO_SETTING + "message tracing is always on";
+            case "timerwheelenable", "recallmessageenable" ->
+                NO_SETTING + "delayed messages and their recall are always on";
             default -> null;
         };
     }

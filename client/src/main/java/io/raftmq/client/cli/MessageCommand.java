@@ -203,7 +203,9 @@ final class MessageCommand {
                         .trace(client.admin())
                         .ifPresent(found::add);
             }
-            found.forEach(trace -> root.print(TraceText.shown(trace)));
+            for (int i = 0; i < found.size(); i++) {
+                root.print(TraceText.shown(found.get(i), i > 0));
+            }
             if (found.isEmpty()) {
                 root.warn("no such message was found");
             }

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class TraceText {
     private TraceText() {}
 
-    static Shown shown(MessageTrace trace) {
-        StringBuilder text = new StringBuilder(head(trace).toString());
+    /** @param afterAnother begin with a blank line, so that the previous trace's last group stands apart */
+    static Shown shown(MessageTrace trace, boolean afterAnother) {
+        StringBuilder text = new StringBuilder(afterAnother ? "\n" : "").append(head(trace));
         trace.groups().forEach(group -> text.append("\n\n").append(group(group)));
         return Shown.of(text.toString(), TraceJson.TRACE.json(trace));
     }

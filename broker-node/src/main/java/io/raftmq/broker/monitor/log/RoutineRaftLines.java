@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 /** JRaft's warnings and errors that are part of every start, stop and catch-up of a replica. */
 final class RoutineRaftLines {
     private static final Pattern ROUTINE =
-            Pattern.compile("no replica \\S+ of group \\S+ here|reject term_unmatched|[Nn]ode is shutting down");
+            Pattern.compile("no replica \\S+ of group \\S+ here|reject term_unmatched|[Nn]ode is shutting down"
+                    + "|already destroyed, ignore error code|id is null when timeout");
 
     private RoutineRaftLines() {}
 

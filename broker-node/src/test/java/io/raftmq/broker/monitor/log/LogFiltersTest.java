@@ -13,6 +13,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,18 @@ class LogFiltersTest {
         assertThat(RoutineRaftLines.matches(
                         new LoggingEvent("", raft, Level.ERROR, "{} failed.", new IOException("disk"), group)))
                 .isFalse();
+    }
+
+    @Test
+    void aStoppedReplicatorsLateCallbacksAreRoutine() {
+        var raft = context.getLogger("com.alipay.sofa.jraft.core.Replicator");
+        for (String text : List.of(
+                "ThreadId: r already destroyed, ignore error code: 1001",
+                "Replicator r id is null when timeout, maybe it's destroyed.")) {
+            assertThat(RoutineRaftLines.matches(new LoggingEvent("", raft, Level.WARN, text, null, null)))
+                    .as(text)
+                    .isTrue();
+        }
     }
 
     private FilterReply asLateVote(String text) {
