@@ -412,6 +412,40 @@ class ClassicDeadLettersTest {
         stored(retries);
     }
 
+    @Test
+    void aCloneWarnsOfTheRetriesThatItLeavesBehind() throws Exception {
+        join("renamed", 2, true);
+        pull(name);
+        commit(name, 1);
+        assertThat(Orders.command(single.node, 0, "group clone renamed early")).doesNotContain("warning");
+
+        sendBack(name, 1, AN_HOUR);
+        commit(name, 2);
+        assertThat(Orders.command(single.node, 0, "group clone renamed late"))
+                .contains("warning: group renamed has retries in %RETRY%renamed, which late does not get");
+    }
+
+    @Test
+    void retriesThatNoMemberReadsAreReported() throws Exception {
+        join("pulling", 1, false);
+        pull(name);
+        assertThat(Orders.command(single.node, 0, "group describe pulling")).doesNotContain("warning");
+
+        sendBack(name, 0, 1);
+        commit(name, 1);
+        Nodes.await("the retry", () -> stored(retries).size() == 1);
+        assertThat(Orders.command(single.node, 0, "group describe pulling"))
+                .contains("warning: no member reads %RETRY%pulling", "lag 1");
+        assertThat(Orders.command(single.node, 0, "group describe pulling --json"))
+                .contains("%RETRY%pulling")
+                .doesNotContain("warning");
+        Orders.command(single.node, 0, "group current pulling");
+
+        pull(retries);
+        commit(retries, 1);
+        assertThat(Orders.command(single.node, 0, "group describe pulling")).doesNotContain("warning");
+    }
+
     private void join(String group, int messages, boolean readsRetries) throws Exception {
         name = group;
         retries = "%RETRY%" + group;

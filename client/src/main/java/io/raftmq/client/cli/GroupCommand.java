@@ -95,6 +95,9 @@ final class GroupCommand {
         return root.show(admin -> {
             GroupReport report = GroupReport.read(admin, name, topic);
             report.group().subscriptions().values().forEach(root::warnOfFilter);
+            if (!root.json()) {
+                report.unreadRetries().ifPresent(root::warn);
+            }
             return Descriptions.group(report);
         });
     }
@@ -315,7 +318,7 @@ final class GroupCommand {
     int copy(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String source,
             @Parameters(paramLabel = "NEW-GROUP", description = "Name of the group to create") String target) {
-        return root.show(admin -> Positions.copied(admin.cloneGroup(source, target)));
+        return root.show(admin -> Positions.copied(root.warnOf(GroupOps.copy(admin, source, target, null))));
     }
 
     @Command(
@@ -333,7 +336,8 @@ final class GroupCommand {
                             paramLabel = "TIME",
                             description = "Point in time, e.g. 2026-01-31T12:00:00Z")
                     String at) {
-        return root.show(admin -> Positions.copied(admin.forkGroup(source, target, Positions.time(root, at))));
+        return root.show(
+                admin -> Positions.copied(root.warnOf(GroupOps.copy(admin, source, target, Positions.time(root, at)))));
     }
 
     @Command(description = "Deletes a group and its offsets.")

@@ -7,6 +7,7 @@ import io.raftmq.client.ClaimStatus;
 import io.raftmq.client.Claims;
 import io.raftmq.client.CurrentMessage;
 import io.raftmq.client.FailureCode;
+import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupDescription.Progress;
 import io.raftmq.client.GroupLedger;
@@ -20,6 +21,7 @@ import io.raftmq.client.TopicPartition;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.text.NearestName;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -101,6 +103,16 @@ public final class GroupOps {
                 + NearestName.of(group, others)
                         .map(name -> "; did you mean " + name + "?")
                         .orElse("");
+    }
+
+    /** Clones a group, or forks it if a time is given. */
+    public static Warned<List<GroupCopy>> copy(Admin admin, String source, String target, @Nullable Instant at) {
+        List<GroupCopy> copies = at == null ? admin.cloneGroup(source, target) : admin.forkGroup(source, target, at);
+        List<String> warnings = RetryTopics.hasWaiting(admin, source)
+                ? List.of("group " + source + " has retries in " + SystemTopic.RETRY.of(source) + ", which " + target
+                        + " does not get; keep a consumer of " + source + " running until it has finished them")
+                : List.of();
+        return new Warned<>(copies, warnings);
     }
 
     /** Also deletes a group that has offsets but no registration, such as that of a pull consumer. */

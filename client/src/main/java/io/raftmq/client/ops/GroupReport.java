@@ -11,6 +11,7 @@ import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.wire.Printable;
+import io.raftmq.client.wire.SystemTopic;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -57,6 +58,20 @@ public record GroupReport(
         return group.owners().getOrDefault(of.partition(), of.reader());
     }
 
+    /** Only push consumers subscribe to their group's retry topic by themselves. */
+    public Optional<String> unreadRetries() {
+        String retries = SystemTopic.RETRY.of(group.group());
+        boolean unread = group.classic()
+                && !group.members().isEmpty()
+                && progress.stream()
+                        .filter(queue -> queue.partition().topic().equals(retries))
+                        .anyMatch(queue -> queue.lag() > 0 && !group.members().contains(owner(queue)));
+        return unread
+                ? Optional.of("no member reads " + retries
+                        + ", where retries are due; if the members are pull consumers, subscribe them to that topic")
+                : Optional.empty();
+    }
+
     public long lag() {
         return progress.stream().mapToLong(Progress::lag).sum();
     }
@@ -90,6 +105,11 @@ public record GroupReport(
                     progress.add(partition);
                 }
             }
+        }
+        if (only == null && group.classic() && !topics.contains(SystemTopic.RETRY.of(group.group()))) {
+            RetryTopics.progress(admin, group.group()).stream()
+                    .filter(queue -> queue.lag() > 0)
+                    .forEach(progress::add);
         }
         return progress;
     }

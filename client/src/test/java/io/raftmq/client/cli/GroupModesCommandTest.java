@@ -40,7 +40,9 @@ class GroupModesCommandTest {
             case "groupRefusals" -> List.of();
             case "listTopics" -> List.of("orders");
             case "groupProgress" ->
-                List.of(new Progress(FIRST, 10, 0, 25, 0, -1), new Progress(SECOND, -1, 0, 5, 0, -1));
+                String.valueOf(arguments[1]).startsWith("%RETRY%")
+                        ? List.of()
+                        : List.of(new Progress(FIRST, 10, 0, 25, 0, -1), new Progress(SECOND, -1, 0, 5, 0, -1));
             case "resetOffset" ->
                 arguments.length == 3 && arguments[1] instanceof String ? Map.of(SECOND, 5L, FIRST, 25L) : (Object) 12L;
             case "skipBacklog" -> Map.of(FIRST, 25L);

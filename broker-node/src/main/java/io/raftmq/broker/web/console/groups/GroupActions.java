@@ -28,6 +28,7 @@ import io.raftmq.client.ops.Position;
 import io.raftmq.client.ops.Syntax;
 import io.raftmq.client.wire.text.Durations;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -93,21 +94,19 @@ public final class GroupActions {
             .forGrantees();
 
     static final Action CLONE = new Action(
-                    "group-clone", "action.clone", "action.cloneHelp", "group clone", (request, form) -> {
-                        request.admin().cloneGroup(form.text("group"), form.text("target"));
-                        return created(form);
-                    })
+                    "group-clone",
+                    "action.clone",
+                    "action.cloneHelp",
+                    "group clone",
+                    (request, form) -> copy(request, form, null))
             .with(GROUP, TARGET);
 
     static final Action FORK = new Action(
-                    "group-fork", "action.fork", "action.forkHelp", "group fork", (request, form) -> {
-                        request.admin()
-                                .forkGroup(
-                                        form.text("group"),
-                                        form.text("target"),
-                                        Objects.requireNonNull(Inputs.instant(request, form, "at")));
-                        return created(form);
-                    })
+                    "group-fork",
+                    "action.fork",
+                    "action.forkHelp",
+                    "group fork",
+                    (request, form) -> copy(request, form, Objects.requireNonNull(Inputs.instant(request, form, "at"))))
             .with(GROUP, TARGET, Field.line("at", "col.time", "-1h").mandatory());
 
     static final Action DELETE = new Action(
@@ -184,8 +183,12 @@ public final class GroupActions {
                 request.admin(), form.text("group"), AdminParams.ofForm(form).groupSettings());
     }
 
-    private static Outcome created(Params form) {
-        return new Outcome(label("done.created", form.text("target")), Links.group(form.text("target")));
+    private static Outcome copy(WebRequest request, Params form, @Nullable Instant at) {
+        String target = form.text("target");
+        return Outcome.of(
+                GroupOps.copy(request.admin(), form.text("group"), target, at),
+                label("done.created", target),
+                Links.group(target));
     }
 
     private static Outcome delete(WebRequest request, Params form) {
