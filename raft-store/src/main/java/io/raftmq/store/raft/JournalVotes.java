@@ -15,15 +15,17 @@ final class JournalVotes implements RaftMetaStorage {
 
     private final GroupId group;
     private final VoteJournal journal;
+    private final SlowVotes slow;
     private final Runnable failed;
     private volatile Vote vote;
     /** A write failed: JRaft may be in a term that the journal lacks, and would have a vote in it written under an older one. */
     private boolean behind;
 
     /** @param failed run when a vote could not be written: the replica must stop */
-    JournalVotes(GroupId group, VoteJournal journal, Runnable failed) {
+    JournalVotes(GroupId group, VoteJournal journal, SlowVotes slow, Runnable failed) {
         this.group = group;
         this.journal = journal;
+        this.slow = slow;
         this.failed = failed;
         this.vote = journal.read(group);
     }
@@ -82,7 +84,7 @@ final class JournalVotes implements RaftMetaStorage {
             return true;
         }
         try {
-            journal.write(group, next.term(), next.votedFor());
+            slow.during(() -> journal.write(group, next.term(), next.votedFor()));
             vote = next;
             return true;
         } catch (RuntimeException e) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +35,16 @@ final class LogPlace implements Place {
     private final SharedAppender shared;
     private final Executor ownThread;
     private final EventExecutor home;
+    private final BooleanSupplier votesSlowly;
     private volatile boolean refused;
 
-    LogPlace(GroupLogStorage storage, SharedAppender shared, Executor ownThread, EventExecutor home) {
+    LogPlace(
+            GroupLogStorage storage,
+            SharedAppender shared,
+            Executor ownThread,
+            EventExecutor home,
+            BooleanSupplier votesSlowly) {
+        this.votesSlowly = votesSlowly;
         this.storage = storage;
         this.shared = shared;
         this.ownThread = ownThread;
@@ -44,9 +52,12 @@ final class LogPlace implements Place {
     }
 
     /** A group without an event loop may block in its callbacks, and shares nothing. */
-    static Place of(HostResources host, GroupLogStorage storage, @Nullable EventExecutor home) {
+    static Place of(
+            HostResources host, GroupLogStorage storage, @Nullable EventExecutor home, BooleanSupplier votesSlowly) {
         Executor ownThread = host.commitLog().appenders();
-        return home == null ? Rings.on(ownThread) : new LogPlace(storage, host.appender(), ownThread, home);
+        return home == null
+                ? Rings.on(ownThread)
+                : new LogPlace(storage, host.appender(), ownThread, home, votesSlowly);
     }
 
     @Override
@@ -64,18 +75,18 @@ final class LogPlace implements Place {
         boolean shares = !refused && isShared(entriesOf(backlog.peek(1).get(0)));
         refused = false;
         if (!shares || !shared.submit(new SharedAppend(backlog))) {
-            startOwnThread(backlog);
+            startOwnThread(backlog::handleAll);
         } else {
             shared.wakeAfterIteration(home);
         }
     }
 
     /** Keeps trying if no thread can be started: the event may be the group's last, and its stop waits for it. */
-    private void startOwnThread(Backlog backlog) {
+    private void startOwnThread(Runnable work) {
         try {
-            execute(backlog::handleAll);
+            execute(work);
         } catch (OutOfMemoryError noThread) {
-            var unused = home.schedule(() -> startOwnThread(backlog), THREAD_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = home.schedule(() -> startOwnThread(work), THREAD_RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -145,7 +156,12 @@ final class LogPlace implements Place {
 
         @Override
         public void afterWrite() {
-            backlog.handleFirst(refused ? 0 : events);
+            int written = refused ? 0 : events;
+            if (votesSlowly.getAsBoolean()) {
+                startOwnThread(() -> backlog.handleFirst(written)); // a follower's response needs the group's lock
+            } else {
+                backlog.handleFirst(written);
+            }
         }
     }
 }

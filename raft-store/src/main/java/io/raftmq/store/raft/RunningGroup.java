@@ -27,6 +27,7 @@ import io.raftmq.store.commitlog.GroupView;
 import io.raftmq.store.state.RocksGroupState;
 import io.raftmq.store.state.RocksStateSnapshot;
 import io.raftmq.store.transport.RaftNodeOptions;
+import io.raftmq.store.transport.liveness.DiskHealth;
 import io.raftmq.store.transport.net.NodeAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -57,6 +58,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final CommittedMembership membership;
     private final Leadership leadership = new Leadership();
     private final StepExecutor whereabouts;
+    private final SlowVotes slowVotes;
     private final Delivery delivery;
     private final Node node;
     private final RaftNodeOptions nodeOptions;
@@ -102,7 +104,9 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.onStop = onStop;
         this.state = host.state().group(options.id());
         this.log = host.commitLog().view(options.id());
-        this.whereabouts = new StepExecutor(options.loop(), host.pool());
+        DiskHealth disks = host.transport().liveness().disks();
+        this.slowVotes = new SlowVotes(() -> disks.own().worstMillis(), System::nanoTime);
+        this.whereabouts = new StepExecutor(options.loop(), host.pool(), slowVotes::mayHoldLock);
         this.delivery = new Delivery(
                 options.syncBeforeAck() ? log::syncedIndex : log::lastIndex,
                 whereabouts,
@@ -132,7 +136,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.storage = new GroupLogStorage(this, log, reads, history);
         this.node = RaftServiceFactory.createRaftNode(options.id().toString(), Peers.toJraft(self));
         JournalVotes votes = new JournalVotes(
-                options.id(), host.commitLog().votes(), () -> fail("the vote could not be written", null));
+                options.id(), host.commitLog().votes(), slowVotes, () -> fail("the vote could not be written", null));
         this.localWrites = new LocalWrites(host.state(), host.pool());
         this.admission = new Joining(host, options.id(), node, localWrites).admission(options, history);
         this.divergence =
@@ -200,7 +204,10 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         reads.start();
         membership.committedUpTo(Math.min(state.appliedIndex(), log.lastIndex()));
         try {
-            new Rings(whereabouts, LogPlace.of(host, storage, options.loop()), Rings.on(host.pool()))
+            new Rings(
+                            whereabouts,
+                            LogPlace.of(host, storage, options.loop(), slowVotes::mayHoldLock),
+                            Rings.on(host.pool()))
                     .during(() -> life.begin(this::started));
         } catch (RuntimeException | LinkageError e) {
             fail("Raft could not start", e);

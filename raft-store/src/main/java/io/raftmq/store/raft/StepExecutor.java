@@ -4,25 +4,29 @@ import com.lmax.disruptor.Place;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Where a group's steps run. At home, on the loop of whoever owns what its listener owns: there an entry goes from step to
  * step without waking a thread, and no step may wait. Aside, on threads that may: while the group replays what its log held at the
- * start or entries that were evicted from memory, while it takes in a state that it fetched, and while its listener has to wait. A group without a home is always aside: its listener may wait, too.
+ * start or entries that were evicted from memory, while it takes in a state that it fetched, while its listener has to wait, and around a
+ * {@linkplain SlowVotes slow vote}. A group without a home is always aside: its listener may wait, too.
  */
 final class StepExecutor implements Place {
     private static final ThreadLocal<@Nullable StepExecutor> CURRENT = new ThreadLocal<>();
 
     private final @Nullable EventExecutor home;
     private final Executor aside;
+    private final BooleanSupplier votesSlowly;
     private volatile boolean replaying = true;
     private volatile boolean fetching;
     private volatile boolean heldBack;
     private volatile long evictedIndex;
     private volatile long appliedIndex;
 
-    StepExecutor(@Nullable EventExecutor home, Executor aside) {
+    StepExecutor(@Nullable EventExecutor home, Executor aside, BooleanSupplier votesSlowly) {
+        this.votesSlowly = votesSlowly;
         this.home = home;
         this.aside = aside;
     }
@@ -99,6 +103,7 @@ final class StepExecutor implements Place {
                 || replaying
                 || fetching
                 || heldBack
+                || votesSlowly.getAsBoolean()
                 || appliedIndex < evictedIndex
                 || home.isShuttingDown();
     }
@@ -108,11 +113,23 @@ final class StepExecutor implements Place {
     }
 
     private void atHome(Runnable task) {
+        if (votesSlowly.getAsBoolean() && movedAside(task)) {
+            return; // the vote began while the task was queued
+        }
         CURRENT.set(this);
         try {
             task.run();
         } finally {
             CURRENT.set(null); // to remove it calls into the JVM, for each step
+        }
+    }
+
+    private boolean movedAside(Runnable task) {
+        try {
+            aside.execute(task);
+            return true;
+        } catch (RejectedExecutionException stopping) {
+            return false;
         }
     }
 }

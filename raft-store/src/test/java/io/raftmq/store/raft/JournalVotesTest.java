@@ -18,7 +18,8 @@ class JournalVotesTest {
 
     private final VoteJournalInMemory disk = new VoteJournalInMemory();
     private final AtomicInteger failures = new AtomicInteger();
-    private final JournalVotes votes = new JournalVotes(GROUP, disk.journal(), failures::incrementAndGet);
+    private final JournalVotes votes = new JournalVotes(
+            GROUP, disk.journal(), new SlowVotes(() -> 0, System::nanoTime), failures::incrementAndGet);
 
     JournalVotesTest() throws IOException {}
 

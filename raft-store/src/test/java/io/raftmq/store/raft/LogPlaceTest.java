@@ -239,7 +239,7 @@ class LogPlaceTest {
             ring = new RingBuffer<>(
                     events,
                     16,
-                    new LogPlace(storage, appender, LogPlaceTest.this::startThread, loop),
+                    new LogPlace(storage, appender, LogPlaceTest.this::startThread, loop, () -> false),
                     (event, sequence, end) -> results.add(handle(((StableClosure) closure.get(event)).getEntries())),
                     this);
         }

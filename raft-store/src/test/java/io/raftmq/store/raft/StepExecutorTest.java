@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class StepExecutorTest {
     private final DefaultEventExecutor home = new DefaultEventExecutor();
     private final ExecutorService aside = Executors.newSingleThreadExecutor();
-    private final StepExecutor whereabouts = new StepExecutor(home, aside);
+    private volatile boolean votesSlowly;
+    private final StepExecutor whereabouts = new StepExecutor(home, aside, () -> votesSlowly);
 
     @AfterEach
     void end() {
@@ -48,6 +49,20 @@ class StepExecutorTest {
         assertThat(StepExecutor.runsNext(() -> {}))
                 .as("no step is being made here")
                 .isFalse();
+    }
+
+    @Test
+    void aSlowVoteMovesStepsAsideEvenIfTheyAreQueued() {
+        whereabouts.replayed();
+        CompletableFuture<Boolean> queued = new CompletableFuture<>();
+        home.execute(() -> {
+            whereabouts.execute(() -> queued.complete(home.inEventLoop()));
+            votesSlowly = true;
+        });
+        assertThat(queued.join()).isFalse();
+        assertThat(runsAtHome()).isFalse();
+        votesSlowly = false;
+        assertThat(runsAtHome()).isTrue();
     }
 
     @Test
