@@ -110,7 +110,7 @@ public final class GroupOps {
         List<GroupCopy> copies = at == null ? admin.cloneGroup(source, target) : admin.forkGroup(source, target, at);
         List<String> warnings = RetryTopics.hasWaiting(admin, source)
                 ? List.of("group " + source + " has retries in " + SystemTopic.RETRY.of(source) + ", which " + target
-                        + " does not get; keep a consumer of " + source + " running until it has finished them")
+                        + " does not get; to rename the group, let it finish them and then make a new copy")
                 : List.of();
         return new Warned<>(copies, warnings);
     }
