@@ -50,7 +50,7 @@ class RouteAfterChangeTest {
                 long startMs = System.currentTimeMillis();
                 assertThat(broker.ask(requests.of(UPDATE_TOPIC, "perm", "2")).code())
                         .isZero();
-                assertThat(System.currentTimeMillis() - startMs).isLessThan(1_000);
+                assertThat(System.currentTimeMillis() - startMs).isLessThan(1_500);
             }
         }
     }

@@ -26,8 +26,11 @@ import java.util.concurrent.TimeUnit;
 
 /** The topics and groups that a user may see, under the names that RocketMQ clients use. */
 final class Catalog {
-    /** Well below the 3 s that clients wait for a change. */
-    private static final Duration SPREAD_WAIT = Duration.ofMillis(500);
+    /**
+     * Well below the 3 s that clients wait for a change. A node that is creating a topic's replica applies the next change only after
+     * up to seven fsyncs.
+     */
+    private static final Duration SPREAD_WAIT = Duration.ofSeconds(1);
 
     private final GatewayContext context;
 
