@@ -1,6 +1,7 @@
 package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import io.netty.channel.EventLoop;
@@ -109,11 +110,31 @@ class LaggingSubscriptionTest {
     @Test
     void aFirstReceiveWaitsForANodeWhoseMetadataLags() throws Exception {
         Worker worker = new Worker(cluster.node(1).services(), 2);
-        GroupStart start = new GroupStart(StartFrom.START_EARLIEST, 0, false);
-        LeaseConsumer consumer = new LeaseConsumer(
-                worker, "lagging", new Profile(start, LeaseTerms.TERMS_DEFAULT, 1 << 20, 17, false, 0));
 
-        assertThat(worker.receive(consumer, "*")).contains("receive");
+        assertThat(worker.receive(consumer(worker, "lagging"), "*")).contains("receive");
+    }
+
+    @Test
+    void aFirstReceiveWaitsForTheMetadataAsLongAsItWouldForAMessage() throws Exception {
+        Worker worker = new Worker(cluster.node(1).services(), 12);
+
+        assertThat(worker.receive(consumer(worker, "patient"), "*", 60_000)).contains("receive");
+    }
+
+    @Test
+    void aReceiveFailsIfTheMetadataLagsBeyondItsWait() {
+        Worker worker = new Worker(cluster.node(1).services(), Integer.MAX_VALUE);
+
+        assertThatThrownBy(() -> worker.receive(consumer(worker, "hasty"), "*", 1_000))
+                .hasRootCauseMessage("timed out");
+        assertThat(Integer.MAX_VALUE - worker.failingCatchUps().get())
+                .as("attempts, which fail at once in an outage")
+                .isLessThan(20);
+    }
+
+    private static LeaseConsumer consumer(Worker worker, String group) {
+        GroupStart start = new GroupStart(StartFrom.START_EARLIEST, 0, false);
+        return new LeaseConsumer(worker, group, new Profile(start, LeaseTerms.TERMS_DEFAULT, 1 << 20, 17, false, 0));
     }
 
     private static SubscribeResponse subscribe(String group, String filter) throws Exception {
@@ -123,14 +144,15 @@ class LaggingSubscriptionTest {
         return cluster.askUntilDecided(ApiKey.SUBSCRIBE, request.build()).as(SubscribeResponse.parser());
     }
 
-    /** Records when a watch ends and when a receive begins. */
+    /** Records when a watch ends and when a receive begins. Its metadata stands still while catch-ups fail. */
     private record Worker(
             String id,
             GatewayServices node,
             EventLoop loop,
             List<String> events,
             List<Duration> timeouts,
-            AtomicInteger failingCatchUps)
+            AtomicInteger failingCatchUps,
+            MetadataImage initial)
             implements LeaseClient {
         Worker(GatewayServices node, int failingCatchUps) {
             this(
@@ -139,7 +161,13 @@ class LaggingSubscriptionTest {
                     node.loops().next(),
                     new CopyOnWriteArrayList<>(),
                     new CopyOnWriteArrayList<>(),
-                    new AtomicInteger(failingCatchUps));
+                    new AtomicInteger(failingCatchUps),
+                    node.api().image());
+        }
+
+        @Override
+        public MetadataImage image() {
+            return failingCatchUps.get() > 0 ? initial : LeaseClient.super.image();
         }
 
         @Override
@@ -150,8 +178,12 @@ class LaggingSubscriptionTest {
         }
 
         List<String> receive(LeaseConsumer consumer, String filter) throws Exception {
+            return receive(consumer, filter, 0);
+        }
+
+        List<String> receive(LeaseConsumer consumer, String filter, long waitMs) throws Exception {
             events.clear();
-            Demand demand = new Demand(Map.of("orders", filter), 1, 1, 60_000, 0, 120_000);
+            Demand demand = new Demand(Map.of("orders", filter), 1, 1, 60_000, waitMs, 120_000);
             loop.submit(() -> consumer.receive(demand, () -> true, null))
                     .get()
                     .result()

@@ -45,6 +45,7 @@ final class Membership {
     private static final long RETRY_MS = 1_000;
     private static final int MAX_MISSED_ROUNDS = 3;
     private static final int MAX_CATCH_UPS = 5;
+    private static final long CATCH_UP_PAUSE_MS = 200;
     private static final int MAX_QUEUED = 64;
     private static final int MAX_ID_CHARS = 240;
     private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
@@ -75,6 +76,9 @@ final class Membership {
     private boolean needsAttempts;
     private long nextAtMs = Long.MIN_VALUE;
     private long keepUntilMs = Long.MIN_VALUE;
+    /** The latest deadline of a receive. */
+    private long awaitedUntilMs = Long.MIN_VALUE;
+
     private int queued;
 
     Membership(LeaseClient client, String group, Profile profile) {
@@ -161,6 +165,11 @@ final class Membership {
     /** See {@link Profile#keepUnmatchedMs}. */
     boolean keepsUnmatched() {
         return profile.keepUnmatchedMs() > 0 && client.nowMs() < keepUntilMs;
+    }
+
+    /** A receive waits until then, so a subscription has that long to reach this node's metadata. */
+    void awaitUntil(long deadlineMs) {
+        awaitedUntilMs = Math.max(awaitedUntilMs, deadlineMs);
     }
 
     /** Completes when the group has these subscriptions. */
@@ -385,17 +394,21 @@ final class Membership {
     }
 
     /**
-     * The leader has just accepted the subscription, so a node that lags gets about as long as that request had. While the metadata
-     * keeps changing, such a node never has the newest image; one with the subscription is enough.
+     * The leader has just accepted the subscription, so a node that lags gets about as long as that request had, or as long as a
+     * receive waits. While the metadata keeps changing, such a node never has the newest image; one with the subscription is enough.
      */
     private CompletableFuture<MetadataImage> imageWith(long version, int attempts) {
         return client.catchUp().exceptionallyCompose(thrown -> {
             if (!isBehind(version)) {
                 return CompletableFuture.completedFuture(client.image());
             }
-            return attempts > 1 && client.isOpen()
-                    ? imageWith(version, attempts - 1)
-                    : CompletableFuture.failedFuture(thrown);
+            if (!client.isOpen() || (attempts <= 1 && client.nowMs() >= awaitedUntilMs)) {
+                return CompletableFuture.failedFuture(thrown);
+            }
+            // In an outage the attempts fail at once.
+            CompletableFuture<Integer> paused = new CompletableFuture<>();
+            var unused = client.later(CATCH_UP_PAUSE_MS, () -> paused.complete(attempts - 1));
+            return paused.thenCompose(left -> imageWith(version, left));
         });
     }
 

@@ -112,6 +112,7 @@ public final class Receive {
 
     /** It subscribes only once: later its filter may be older than the consumer's, and must not replace that. */
     void start() {
+        consumer.membership().awaitUntil(deadlineMs);
         var unused = CompletableFuture.completedFuture(demand.filters())
                 .thenCompose(consumer.membership()::require)
                 .thenCompose(subscribed -> feed.ready(demand.graceMs() / 2))
