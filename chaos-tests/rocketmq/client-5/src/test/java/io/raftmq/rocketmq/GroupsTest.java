@@ -7,6 +7,7 @@ import static io.raftmq.rocketmq.Clients.name;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.simulation.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -14,6 +15,7 @@ import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +102,45 @@ class GroupsTest {
             await("all prices", () -> received.size() >= sent.size());
             assertThat(bodies(received)).containsExactlyInAnyOrderElementsOf(sent);
         }
+    }
+
+    /** Without a route it knows no broker, and sends no heartbeat. */
+    @Test
+    void aBroadcastMemberThatStartsBeforeItsOnlyTopicGetsTheFirstMessages() throws Exception {
+        assumeTrue(Simulation.isActive(), "it must report its age within a second; RocketMQ starts it at the end");
+        String name = name("later");
+        DefaultMQPushConsumer early = broadcastFromLast(name);
+        List<MessageExt> received = collect(early);
+        TestTopic topic = TestTopic.create(clients, name, 2);
+        List<String> sent = new ArrayList<>(topic.sendToAll("first"));
+
+        await("its next route poll", () -> topic.takenBy(early).size() == 2);
+        sent.addAll(topic.sendToAll("later"));
+        await("the later messages", () -> bodies(received).containsAll(sent.subList(2, 4)));
+        sent.add("seed");
+        await("the first messages", () -> received.size() >= sent.size());
+        assertThat(bodies(received)).containsExactlyInAnyOrderElementsOf(sent);
+    }
+
+    @Test
+    void aBroadcastMemberThatStartsAfterANewTopicSkipsItsFirstMessages() throws Exception {
+        TestTopic topic = TestTopic.create(clients, 1);
+        Thread.sleep(200);
+        DefaultMQPushConsumer late = broadcastFromLast(topic.name());
+        List<MessageExt> received = collect(late);
+
+        await("its queue", () -> !topic.takenBy(late).isEmpty());
+        topic.send("paid", "later");
+        await("the later message", () -> bodies(received).contains("later"));
+        topic.awaitConsumed(late);
+        assertThat(bodies(received)).containsExactly("later");
+    }
+
+    private DefaultMQPushConsumer broadcastFromLast(String topic) throws Exception {
+        DefaultMQPushConsumer consumer = clients.pushConsumer(name("caches"), topic, "*");
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
+        broadcast(consumer);
+        return consumer;
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.raftmq.broker.gateway.remoting.session.Exchange;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ListOffsetsRequest;
+import io.raftmq.client.wire.proto.ListOffsetsResponse;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.concurrent.CompletableFuture;
@@ -70,13 +71,31 @@ final class BroadcastOffsets {
             started.put(pull.connection(), reader, true);
             return CompletableFuture.completedFuture(pull.offset());
         }
-        long fromMs = Math.max(sinceMs, clock.getAsLong() - MAX_LOOK_BACK_MS);
-        return OffsetHandlers.list(
-                        pull.exchange(), topic, ListOffsetsRequest.newBuilder().setTimeMs(fromMs))
-                .thenApply(found -> {
+        long nowMs = clock.getAsLong();
+        ListOffsetsRequest.Builder since = ListOffsetsRequest.newBuilder()
+                .setTimeMs(Math.max(sinceMs, nowMs - MAX_LOOK_BACK_MS))
+                .setWithTimes(true);
+        return OffsetHandlers.list(pull.exchange(), topic, since)
+                .thenCompose(found -> firstWanted(pull, found, nowMs))
+                .thenApply(first -> {
                     started.put(pull.connection(), reader, true);
-                    return Math.min(pull.offset(), found.getOffset());
+                    return Math.min(pull.offset(), first);
                 });
+    }
+
+    /**
+     * A consumer knows no broker, and sends no heartbeat, until one of its topics exists. So it gets all of a new queue if it says
+     * that it is older than the first message.
+     */
+    private static CompletableFuture<Long> firstWanted(Pull pull, ListOffsetsResponse sinceHeartbeat, long nowMs) {
+        long offset = sinceHeartbeat.getOffset();
+        long firstMs = sinceHeartbeat.getFirstStoreTimeMs();
+        if (offset == 0 || sinceHeartbeat.getLogStartOffset() > 0 || firstMs < nowMs - MAX_LOOK_BACK_MS) {
+            return CompletableFuture.completedFuture(offset);
+        }
+        return pull.exchange()
+                .onLoop(RunningInfo.ageMs(pull.connection(), pull.group(), pull.topic(), pull.partition()))
+                .thenApply(ageMs -> ageMs > 0 && nowMs - ageMs < firstMs ? 0 : offset);
     }
 
     /**

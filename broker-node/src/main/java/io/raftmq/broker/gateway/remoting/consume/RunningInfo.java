@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory;
 import io.raftmq.broker.gateway.remoting.cluster.ClientRelay;
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.route.QueueTables;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import java.time.Duration;
@@ -41,6 +42,21 @@ final class RunningInfo {
                         clientId.isEmpty() ? "unknown" : clientId,
                         "jstackEnable",
                         "false"));
+    }
+
+    /** How long a push consumer had existed when it last pulled the queue; 0 if it does not say. Its clock may be wrong. */
+    static CompletableFuture<Long> ageMs(ClientConnection connection, String group, String topic, int partition) {
+        return ask(connection, group)
+                .thenApply(info -> {
+                    long createdMs = JsonBody.field(info, "properties")
+                            .path("PROP_CONSUMER_START_TIMESTAMP")
+                            .asLong();
+                    long pulledMs = QueueTables.find(info, topic, partition)
+                            .path("lastPullTimestamp")
+                            .asLong();
+                    return createdMs > 0 ? Math.max(0, pulledMs - createdMs) : 0;
+                })
+                .exceptionally(thrown -> 0L);
     }
 
     /** Whether a lite pull consumer says that it has no message below the offset in its cache. Older clients do not say. */
