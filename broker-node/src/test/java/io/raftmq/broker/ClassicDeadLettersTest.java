@@ -423,6 +423,10 @@ class ClassicDeadLettersTest {
         commit(name, 2);
         assertThat(Orders.command(single.node, 0, "group clone renamed late"))
                 .contains("warning: group renamed has retries in %RETRY%renamed, which late does not get");
+        assertThat(new RestClient(single.node.httpPort())
+                        .call(null, "POST /groups/renamed/clone", "{'name': 'later'}")
+                        .text("/warnings/0"))
+                .contains("which later does not get");
     }
 
     @Test

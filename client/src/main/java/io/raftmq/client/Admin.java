@@ -434,7 +434,8 @@ public interface Admin {
     /**
      * Creates a group with the progress of another one in every subscribed partition. The cursor and outstanding
      * messages are copied, and leased messages become available in the copy. Partitions are copied one after another,
-     * each at its own moment. The copy gets the source's settings unless it already has its own.
+     * each at its own moment. The copy gets the source's settings unless it already has its own. It does not get the
+     * retries that classic RocketMQ consumers have left in the source's retry topic.
      *
      * <p>Repeat the call if it fails midway. Until a member has joined the copy, a repeat copies only the missing
      * partitions.

@@ -7,6 +7,7 @@ import io.raftmq.client.ops.GroupOps;
 import io.raftmq.client.ops.GroupReport;
 import io.raftmq.client.ops.Losses;
 import io.raftmq.client.ops.Position;
+import io.raftmq.client.ops.Warned;
 import io.raftmq.client.ops.json.GroupJson;
 import io.raftmq.client.ops.json.LedgerJson;
 import io.raftmq.client.ops.json.ResultJson;
@@ -21,7 +22,8 @@ final class GroupRoutes {
 
     private static final Shape<Collection<? extends GroupOps.Reset>> MOVES =
             Shape.of("partitions", GroupJson.OFFSET_MOVE.list());
-    private static final Shape<Collection<? extends GroupCopy>> COPIES = Shape.of("partitions", GroupJson.COPY.list());
+    private static final Shape<Warned<List<GroupCopy>>> COPIES =
+            ResultJson.warned(new Shape<List<GroupCopy>>().with("partitions", GroupJson.COPY.list(), copies -> copies));
     private static final Shape<Collection<? extends CurrentMessage>> CURRENT =
             Shape.of("messages", GroupJson.CURRENT.list());
     private static final List<Field> RESET = List.of(
@@ -122,15 +124,15 @@ final class GroupRoutes {
         api.change("cloneGroup", "POST", GROUP + "/clone", "Creates a group at this group's current position")
                 .with("!name", "The new group")
                 .status(201)
-                .returns(COPIES, in -> in.admin().cloneGroup(in.group(), in.required("name")));
+                .returns(COPIES, in -> GroupOps.copy(in.admin(), in.group(), in.required("name"), null));
         api.change("forkGroup", "POST", GROUP + "/fork", "Creates a group at this group's position at a past time")
                 .with("!name", "The new group")
                 .with("!at:time", "A time in the last three days; it is rounded down to the minute")
                 .status(201)
                 .returns(
                         COPIES,
-                        in -> in.admin()
-                                .forkGroup(in.group(), in.required("name"), in.required("at", Input::parseTime)));
+                        in -> GroupOps.copy(
+                                in.admin(), in.group(), in.required("name"), in.required("at", Input::parseTime)));
     }
 
     private static void addLiteTopics(Operations api) {
