@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.gateway.grpc.proto.FilterExpression;
 import io.raftmq.broker.gateway.grpc.proto.FilterType;
+import io.raftmq.broker.replica.runtime.MirrorGroups;
 import io.raftmq.broker.replica.runtime.Trimmable;
 import io.raftmq.broker.tool.migrate.FakeRocketMq;
 import io.raftmq.broker.tool.migrate.FakeRocketMq.FakeQueue;
@@ -15,6 +16,7 @@ import io.raftmq.client.TopicSettings;
 import io.raftmq.meta.model.BacklogLimit;
 import io.raftmq.meta.model.TopicAttributes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -123,6 +125,27 @@ class MigrationCutoverTest extends MigrationFixture {
         assertThat(client.admin().trace(new TopicPartition("followed", 0), 2).groups())
                 .extracting(GroupTrace::group)
                 .containsExactly("traced");
+    }
+
+    @Test
+    void theMirrorsOwnGroupsHaveNoLag() throws Exception {
+        group("counted", source.queue("busy", "a:0").range(0, 3), 1);
+        migrate(ONCE).ok();
+        migrate("group counted").ok();
+        Orders.command(gateway.node, 0, "produce busy --body new");
+
+        RestClient rest = new RestClient(gateway.node.httpPort());
+        Map<String, Long> lags = new HashMap<>();
+        Nodes.await("the new message is counted", () -> {
+            rest.call(null, "GET /groups", "")
+                    .json()
+                    .path("items")
+                    .forEach(group -> lags.put(
+                            group.path("group").asText(), group.path("lag").asLong()));
+            return lags.getOrDefault("counted", 0L) == 3;
+        });
+        lags.keySet().removeIf(name -> !name.startsWith(MirrorGroups.PREFIX));
+        assertThat(lags.values()).containsOnly(0L);
     }
 
     @Test

@@ -18,7 +18,7 @@ public record LagRule(boolean subscribed, boolean countsUnstarted, boolean retry
     public static LagRule of(MetadataImage image, long topicUid, String group) {
         String topic = image.topic(topicUid).map(Topic::name).orElse("");
         return new LagRule(
-                Subscribers.of(image, topicUid).test(group),
+                Subscribers.of(image, topicUid).test(group) && !MirrorGroups.includes(image, group),
                 Subscribers.countsUnstarted(image.groups().get(group), topic)
                         && !image.settingsOf(group).attributes().lite().isSelective(),
                 topic.equals(SystemTopic.RETRY.of(group)));
