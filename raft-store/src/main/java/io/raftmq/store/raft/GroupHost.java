@@ -360,6 +360,8 @@ public final class GroupHost implements AutoCloseable {
                 : StartCheck.damage(id, resources.commitLog()).or(() -> QuarantineMark.read(resources.state(), id));
         if (damage.isEmpty()) {
             SnapshotMark mark = SnapshotMark.read(resources.state(), id);
+            StartCheck.finishInstall(
+                    resources.state().group(id), mark, resources.commitLog().group(id));
             damage = StartCheck.contradiction(
                     resources.state().group(id), mark, resources.commitLog().group(id));
             if (damage.isEmpty()) {

@@ -174,6 +174,9 @@ final class GroupSnapshots implements SnapshotStorage {
                 ConfigurationHistory.writeReplaced(next, changes);
             });
         }
+        if (next.supersedes(log)) {
+            configurations.truncateSuffix(next.index());
+        }
         configurations.replaced(next);
         synchronized (markWrites) {
             mark = next;

@@ -30,6 +30,7 @@ import io.raftmq.store.transport.RaftNodeOptions;
 import io.raftmq.store.transport.liveness.DiskHealth;
 import io.raftmq.store.transport.net.NodeAddress;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final LocalWrites localWrites;
     private final Admission admission;
     private final DivergenceCheck divergence;
+    private final UnconfirmedEntries unconfirmed;
     private final Candidacy candidacy;
     private final ReplicaLogManager logManager;
     private final Proposals proposals;
@@ -151,6 +153,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 reads::replayWaits,
                 () -> snapshots.mark().index() > 0,
                 () -> appending.wake(this));
+        this.unconfirmed = new UnconfirmedEntries(state, log, snapshots::mark, logManager::appliedIndex);
         this.commits = new ReplicaCommits(
                 logManager::appliedIndex,
                 log::lastIndex,
@@ -306,6 +309,9 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         if (index < firstIndex()) {
             throw new EntryGoneException(id() + ": entry " + index + " was trimmed, the first is " + firstIndex());
         }
+        if (unconfirmed.include(index)) {
+            throw new EntryGoneException(id() + ": entry " + index + " has not yet been copied from the leader");
+        }
         return lost.slice(index);
     }
 
@@ -335,6 +341,10 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     @Override
     public void readTogether(long[] indexes, ObjIntConsumer<ByteBuffer> sink) {
         long first = firstIndex();
+        // Decided before the read, during which the leader may replace the entries.
+        if (Arrays.stream(indexes).anyMatch(unconfirmed::include)) {
+            return;
+        }
         log.readTogether(indexes, (payload, number) -> {
             if (indexes[number] >= first && !Tombstone.is(payload)) {
                 sink.accept(payload, number);
@@ -344,12 +354,16 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     @Override
     public Optional<LentPayload> borrow(long index) {
-        return index < firstIndex() ? Optional.empty() : log.borrow(index);
+        return mayRead(index) ? log.borrow(index) : Optional.empty();
     }
 
     @Override
     public Optional<ByteBuffer> recent(long index) {
-        return index < firstIndex() ? Optional.empty() : Optional.ofNullable(storage.recent(index));
+        return mayRead(index) ? Optional.ofNullable(storage.recent(index)) : Optional.empty();
+    }
+
+    private boolean mayRead(long index) {
+        return index >= firstIndex() && !unconfirmed.include(index);
     }
 
     /** Whether an entry can be had without the disk. What the log lacks yet, JRaft holds itself. */
@@ -423,9 +437,8 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     @Override
     public boolean isComplete() {
-        return inAction()
-                && admission.isMember()
-                && log.lastIndex() >= snapshots.mark().importedUpTo();
+        long imported = snapshots.mark().importedUpTo();
+        return inAction() && admission.isMember() && log.lastIndex() >= imported && !unconfirmed.include(imported);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftmq.store.raft;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.state.LocalChanges;
 import io.raftmq.store.state.StateStore;
 import java.nio.ByteBuffer;
@@ -28,6 +29,12 @@ record SnapshotMark(GroupConfiguration lastIncluded, long importedUpTo) {
 
     long term() {
         return lastIncluded.term();
+    }
+
+    /** Whether the log has another entry at the mark. That one and all after it were never committed, and Raft drops the log. */
+    boolean supersedes(GroupLog log) {
+        long inLog = log.term(index());
+        return inLog != 0 && inLog != term();
     }
 
     SnapshotMeta toMeta() {

@@ -22,6 +22,13 @@ final class StartCheck {
         return Optional.empty();
     }
 
+    /** Drops a log that an installed snapshot has superseded, if the node stopped before Raft did that. */
+    static void finishInstall(RocksGroupState state, SnapshotMark mark, GroupLog log) {
+        if (state.appliedIndex() == mark.importedUpTo() && mark.supersedes(log)) {
+            log.reset(mark.index() + 1);
+        }
+    }
+
     /** Why state, mark and log contradict each other, if they do. */
     static Optional<String> contradiction(RocksGroupState state, SnapshotMark mark, GroupLog log) {
         return hasLostEnd(state, mark, log)

@@ -69,6 +69,8 @@ final class History {
     /** A replica may have decided on this topology just before a fault changed it. */
     private volatile Topology resumedIn = Topology.HEALTHY;
 
+    private volatile boolean readsAtInstall;
+
     private long boundMillis;
     private boolean onLoop;
     private long proposals;
@@ -165,6 +167,26 @@ final class History {
     void sendAndForget(int count) {
         note("send " + count + " without waiting");
         running().stream().filter(each -> each.leaderTerm > 0).forEach(each -> propose(each, count, SMALL_BYTES));
+    }
+
+    /** Gives the leader on {@code node}, which is cut off, entries and then a learner. Waits a while for its log to have them. */
+    void appendUncommitted(char node, int count, char learner) {
+        RaftGroup group = replica(node).group();
+        long bytes = group.logBytes();
+        sendAndForget(count);
+        await(PATIENCE_MILLIS, () -> group.logBytes() >= bytes + (long) count * SMALL_BYTES);
+        long withEntries = group.logBytes();
+        var unused = group.addLearners(Set.of(cluster.network.address(learner)));
+        await(PATIENCE_MILLIS, () -> group.logBytes() > withEntries && !group.membershipSettled());
+    }
+
+    Set<PeerAddress> learnersKnownTo(char node) {
+        return replica(node).group().membership().learners();
+    }
+
+    /** From now on a replica reads its log at the moment when a snapshot has replaced its state. */
+    void readAtInstall() {
+        readsAtInstall = true;
     }
 
     /** Until {@link #resume}, the replica on {@code node} receives no entry after {@code index}. */
@@ -709,6 +731,23 @@ final class History {
         public void installedSnapshot() {
             note(node + " installed a snapshot");
             cluster.coverage.count(Event.SNAPSHOT_INSTALL);
+            if (readsAtInstall) {
+                Replica replica = replica(node);
+                ledger.from(replica.group().firstIndex())
+                        .headMap(replica.applied(), true)
+                        .values()
+                        .forEach(entry -> checkIfReadable(replica, entry));
+            }
+        }
+
+        private void checkIfReadable(Replica replica, Ledger.Entry entry) {
+            try (LogSlice slice = replica.group().slice(entry.index())) {
+                if (Replica.checksum(read(slice)) != entry.checksum()) {
+                    ledger.report(Invariant.COMMITTED_ENTRY, node + " has other bytes for " + entry);
+                }
+            } catch (EntryGoneException e) {
+                // The leader has yet to send it.
+            }
         }
 
         @Override

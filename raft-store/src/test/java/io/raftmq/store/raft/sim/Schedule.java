@@ -104,6 +104,27 @@ enum Schedule {
             cluster.start(nodes("B"));
         }
     },
+    /** The snapshot's state refers to indexes at which A's log still has what A could not commit. */
+    SNAPSHOT_MEETS_UNCOMMITTED_ENTRIES {
+        @Override
+        void play(Cluster cluster, History history) {
+            history.lead('A');
+            history.send(1);
+            cluster.partition(nodes("A"), true);
+            history.appendUncommitted('A', 30, 'D');
+            cluster.kill(nodes("A"));
+            cluster.reconnect();
+            history.resume();
+            history.trim(history.send(10) - 5);
+            history.readAtInstall();
+            cluster.start(nodes("A"));
+            history.resume();
+            history.awaitApplied('A', history.ledger.lastIndex());
+            history.awaitApplied('A', history.send(40));
+            history.awaitApplied('A', history.send(1));
+            assertThat(history.learnersKnownTo('A')).isEmpty();
+        }
+    },
     MAJORITY_FORGETS {
         @Override
         void play(Cluster cluster, History history) {
