@@ -36,7 +36,7 @@ class CommandLineTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        node = SingleNode.start(Nodes.config(1, dir, Map.of()));
+        node = SingleNode.start(Nodes.config(1, dir, Map.of("retention.check", "1h")));
         client = RaftMqClient.connect(address());
     }
 

@@ -35,11 +35,20 @@ final class DescribeLiteHandler implements ApiHandler<DescribeLiteRequest> {
             if (groups.lite().isIndexed()) {
                 call.answer(groups.lite().describe(deleted ? null : group, request.getLiteTopic()));
             } else {
-                call.fail(
-                        ErrorCode.NOT_READY,
-                        "the topic's older messages are not yet indexed by lite topic; that begins with the next send or lite consumer");
+                if (isParent(request.getTopicUid())) {
+                    leader.leader().lite().index(leader.nowMs());
+                }
+                call.fail(ErrorCode.NOT_READY, "the topic's older messages are not yet indexed by lite topic");
             }
         });
+    }
+
+    private boolean isParent(long topicUid) {
+        return partitions
+                .image()
+                .topic(topicUid)
+                .filter(topic -> topic.config().attributes().isLite())
+                .isPresent();
     }
 
     /** Refuses an invalid name, and one that belongs to another partition. */
