@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.raftmq</groupId>
   <artifactId>raftmq</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>RaftMQ</name>
   <description>A clustered message broker whose CommitLog is the Raft log.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.raftmq</groupId>
     <artifactId>raftmq</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftmq-spring-boot-starter</artifactId>

@@ -10,7 +10,7 @@
   </parent>
   <groupId>io.raftmq</groupId>
   <artifactId>spring-boot-4-application</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <name>RaftMQ Spring Boot 4 application</name>
   <description>The sources and tests of spring-boot-application, with Spring Boot 4. That module lints them.</description>
 

@@ -10,7 +10,7 @@
   </parent>
   <groupId>io.raftmq</groupId>
   <artifactId>spring-boot-application</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <name>RaftMQ Spring Boot application</name>
   <description>An application that uses the starter, with Spring Boot's managed versions. application-tests checks its formatting.</description>
 

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.raftmq</groupId>
     <artifactId>rocketmq-tests</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
   </parent>
   <artifactId>rocketmq-client-5-tests</artifactId>
   <name>RaftMQ tests with rocketmq-client 5.5.0</name>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.raftmq</groupId>
     <artifactId>rocketmq-tests</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
   </parent>
   <artifactId>rocketmq-grpc-tests</artifactId>
   <name>RaftMQ tests with RocketMQ's gRPC clients</name>

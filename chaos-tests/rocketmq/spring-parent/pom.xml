@@ -10,7 +10,7 @@
   </parent>
   <groupId>io.raftmq</groupId>
   <artifactId>rocketmq-spring-parent</artifactId>
-  <version>0.4.0-SNAPSHOT</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>RaftMQ Spring Boot parent</name>
   <description>What the Spring Boot applications need to be tested against a cluster. rocketmq-tests checks their formatting.</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.raftmq</groupId>
     <artifactId>rocketmq-spring-parent</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
     <relativePath>../spring-parent/pom.xml</relativePath>
   </parent>
   <artifactId>rocketmq-spring-stream-tests</artifactId>
