@@ -21,6 +21,10 @@
     <module>client/shaded</module>
     <module>client/spring-boot-starter</module>
     <module>meta</module>
+    <module>broker-node/partition</module>
+    <module>broker-node/core</module>
+    <module>broker-node/gateway</module>
+    <module>broker-node/tools</module>
     <module>broker-node</module>
     <module>broker-node/embedded</module>
     <module>chaos-tests/examples</module>
@@ -63,6 +67,7 @@
     <selenium.version>4.53.0</selenium.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <assertj.version>3.27.7</assertj.version>
+    <rocketmq-proto.version>2.1.2</rocketmq-proto.version>
     <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.5.0</archunit.version>
     <asm.version>9.9.1</asm.version>
@@ -91,6 +96,8 @@
     <test.jvm.platform />
     <!-- Otherwise Surefire walks the stack for every line that a test logs. -->
     <surefire.stackTraceMaxFrames>0</surefire.stackTraceMaxFrames>
+    <!-- For the modules inside broker-node. As a test resource it would reach the tests of broker-node, which need the shipped file. -->
+    <broker.test.logback>${maven.multiModuleProjectDirectory}/raft-store/src/test/resources/logback-test.xml</broker.test.logback>
     <!-- A commit whose files are known to be formatted, and need no check. CI sets it. -->
     <spotless.since>NONE</spotless.since>
     <!-- Set by JaCoCo in the profile "coverage". -->
@@ -168,6 +175,50 @@
       <dependency>
         <groupId>io.raftmq</groupId>
         <artifactId>meta</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftmq</groupId>
+        <artifactId>broker-partition</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftmq</groupId>
+        <artifactId>broker-partition</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftmq</groupId>
+        <artifactId>broker-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftmq</groupId>
+        <artifactId>broker-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftmq</groupId>
+        <artifactId>broker-gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftmq</groupId>
+        <artifactId>broker-gateway</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftmq</groupId>
+        <artifactId>broker-tools</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftmq</groupId>
+        <artifactId>broker-tools</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

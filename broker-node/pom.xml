@@ -24,6 +24,22 @@
       <artifactId>meta</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftmq</groupId>
+      <artifactId>broker-partition</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftmq</groupId>
+      <artifactId>broker-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftmq</groupId>
+      <artifactId>broker-gateway</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftmq</groupId>
+      <artifactId>broker-tools</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-all</artifactId>
     </dependency>
@@ -60,21 +76,13 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
     <dependency>
+      <!-- Declared here too, so that a program that depends on this artifact gets gRPC's Guava, and not JRaft's older one. -->
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-    </dependency>
-    <dependency>
       <groupId>gg.jte</groupId>
       <artifactId>jte-runtime</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Reads RocketMQ's ACL files for raftmq migrate config. -->
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
@@ -101,15 +109,10 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Only its descriptors, to which a test holds our own .proto file. -->
+      <!-- Only its descriptors, from which a test takes the list of methods. -->
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-proto</artifactId>
-      <version>2.1.2</version>
+      <version>${rocketmq-proto.version}</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -122,10 +125,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-      </plugin>
       <plugin>
         <!-- Translates the console's templates to Java, so that the compiler checks them. -->
         <groupId>gg.jte</groupId>
@@ -143,25 +142,6 @@
             <goals>
               <goal>generate</goal>
             </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- Makes what runs the benchmarks among the tests. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>org.openjdk.jmh</groupId>
-                  <artifactId>jmh-generator-annprocess</artifactId>
-                  <version>${jmh.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -185,4 +165,43 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- A build that skips all tests makes no test jars. -->
+      <id>lent-by-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftmq</groupId>
+          <artifactId>broker-partition</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.raftmq</groupId>
+          <artifactId>broker-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.raftmq</groupId>
+          <artifactId>broker-gateway</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.raftmq</groupId>
+          <artifactId>broker-tools</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

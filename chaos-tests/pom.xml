@@ -194,6 +194,24 @@
         </dependency>
         <dependency>
           <groupId>io.raftmq</groupId>
+          <artifactId>broker-partition</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.raftmq</groupId>
+          <artifactId>broker-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.raftmq</groupId>
+          <artifactId>broker-gateway</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.raftmq</groupId>
           <artifactId>broker-node</artifactId>
           <type>test-jar</type>
           <scope>test</scope>

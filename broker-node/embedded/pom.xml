@@ -215,6 +215,10 @@
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
               <classpathDependencyExcludes>
                 <exclude>io.raftmq:broker-node</exclude>
+                <exclude>io.raftmq:broker-partition</exclude>
+                <exclude>io.raftmq:broker-core</exclude>
+                <exclude>io.raftmq:broker-gateway</exclude>
+                <exclude>io.raftmq:broker-tools</exclude>
                 <exclude>io.raftmq:meta</exclude>
                 <exclude>io.raftmq:raft-store</exclude>
               </classpathDependencyExcludes>

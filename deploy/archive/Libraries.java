@@ -26,6 +26,9 @@ import java.util.zip.ZipOutputStream;
  * <p>Usage: {@code java Libraries.java TABLE ARCHIVE_DIRECTORY VERSION CLASS_PATH LOCAL_REPOSITORY}
  */
 public final class Libraries {
+    private static final Pattern OWN_ARTIFACT =
+            Pattern.compile("raft-store|client|meta|broker-(partition|core|gateway|tools|node)|chaos-tests(-examples)?");
+
     /** Parts of netty-all. */
     private static final Pattern UNUSED_JAR = Pattern.compile(
             "^netty-.*(quic|http3|riscv|marshalling|memcache|mqtt|protobuf|redis|smtp|stomp|xml|rxtx|sctp|udt)");
@@ -65,8 +68,7 @@ public final class Libraries {
                 + "License texts and copyright notices are in this directory, and those from inside the jars in bundled/.\n");
         for (Path jar : jars(args[3])) {
             String name = jar.getFileName().toString();
-            if (List.of("raft-store", "client", "meta", "broker-node", "chaos-tests", "chaos-tests-examples")
-                    .contains(name.replace(ownSuffix, ""))) {
+            if (OWN_ARTIFACT.matcher(name.replace(ownSuffix, "")).matches()) {
                 Path own = copy(jar, name.startsWith("chaos-tests") ? lib.resolve("suite") : lib);
                 sbom.add(sbomEntry(own, Path.of("io.raftmq", name.replace(ownSuffix, ""), args[2]), "Apache-2.0"));
                 continue;

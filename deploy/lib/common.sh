@@ -47,7 +47,8 @@ find_java() {
 is_built() {
   local stamp=$DEPLOY_DIR/target/built
   [ -f "$stamp" ] || return 1
-  [ -z "$(cd "$REPOSITORY_DIR" && find pom.xml */pom.xml */src/main chaos-tests/examples/{pom.xml,src/main} -newer "$stamp" -print -quit 2>/dev/null)" ]
+  [ -z "$(cd "$REPOSITORY_DIR" && find pom.xml */pom.xml */src/main {broker-node/{partition,core,gateway,tools},chaos-tests/examples}/{pom.xml,src/main} \
+    -newer "$stamp" -print -quit 2>/dev/null)" ]
 }
 
 # Builds the jars unless they are up to date, or there are no sources (an installation), or RAFTMQ_NO_BUILD is set.

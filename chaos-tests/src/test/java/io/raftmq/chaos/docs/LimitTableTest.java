@@ -28,7 +28,7 @@ class LimitTableTest {
     @Test
     void eachLimitIsMeasured() {
         assertThat(Repository.FILES.stream()
-                        .filter(file -> file.matches("(broker-node|meta)/src/main/.*\\.java"))
+                        .filter(file -> file.matches("(broker-node.*|meta)/src/main/.*\\.java"))
                         .flatMap(file -> Repository.find("usage\\.add\\(\\s*Limit\\.(\\w+)", Repository.read(file)))
                         .map(Limit::valueOf))
                 .contains(Limit.values());

@@ -8,7 +8,7 @@ enum Hunt {
     CRASHES("raft-store", "io.raftmq.store.", "io.raftmq.store.commitlog.CrashHunt"),
     DAMAGE("raft-store", "io.raftmq.store.", "io.raftmq.store.commitlog.DamageHunt"),
     METADATA("meta", "io.raftmq.meta.", "io.raftmq.meta.runtime.RegisterHunt"),
-    PARTITION("broker-node", "io.raftmq.broker.", "io.raftmq.broker.partition.PartitionHunt"),
+    PARTITION("broker-node/partition", "io.raftmq.broker.", "io.raftmq.broker.partition.PartitionHunt"),
     // Real Raft groups, each on the directed schedule of the same name.
     ERASED_REPLICA_RETURNS,
     SECOND_MEMBER_FAR_BEHIND,

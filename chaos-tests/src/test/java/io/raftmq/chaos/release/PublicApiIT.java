@@ -23,31 +23,36 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A program that was written against the last release still compiles and links, with the same Maven coordinates. */
 final class PublicApiIT {
+    /** @param modules the released artifact, and then the parts of it that hold public classes */
     @ParameterizedTest
     @CsvSource({
         "client, io.raftmq.client.[^.]+",
         "client/shaded, io.raftmq.client.[^.]+",
         "client/spring-boot-starter, io.raftmq.spring.[^.]+",
         "raft-store, io.raftmq.store.[^.]+",
-        "broker-node, io.raftmq.broker.(BrokerNode|config.BrokerConfig)([$].*)?",
+        "broker-node broker-node/core, io.raftmq.broker.(BrokerNode|config.BrokerConfig)([$].*)?",
         "broker-node/embedded, io.raftmq.embedded.[^.]+"
     })
-    void thePublicClassesAreCompatible(String module, String classNames) throws Exception {
-        Artifact released = Artifact.of(ReleaseBuild.root().resolve(module));
-        Artifact current = Artifact.of(ReleaseBuild.CURRENT.resolve(module));
-        assertThat(current.coordinates()).isEqualTo(released.coordinates());
+    void thePublicClassesAreCompatible(String modules, String classNames) throws Exception {
+        List<Artifact> released = Artifact.allOf(ReleaseBuild.root(), modules);
+        List<Artifact> current = Artifact.allOf(ReleaseBuild.CURRENT, modules);
+        assertThat(current.get(0).coordinates()).isEqualTo(released.get(0).coordinates());
 
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
         options.getFilters().getIncludes().add((ClassFilter)
                 type -> type.getName().matches(classNames));
-        List<JApiClass> classes = new JarArchiveComparator(options).compare(released.jar(), current.jar());
+        List<JApiClass> classes = new JarArchiveComparator(options).compare(jars(released), jars(current));
         assertThat(classes).isNotEmpty();
 
         classes.forEach(PublicApiIT::ignoreHarmlessChanges);
         List<JApiClass> broken = new ArrayList<>(classes);
         broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
         assertThat(broken).withFailMessage(() -> report(broken)).isEmpty();
+    }
+
+    private static List<JApiCmpArchive> jars(List<Artifact> artifacts) {
+        return artifacts.stream().map(Artifact::jar).toList();
     }
 
     /** japicmp objects to changed package-private constructors, and to new annotation elements that have a default. */
@@ -68,6 +73,17 @@ final class PublicApiIT {
     }
 
     private record Artifact(String coordinates, JApiCmpArchive jar) {
+        /** Up to 0.4.0, broker-node had no parts. */
+        static List<Artifact> allOf(Path root, String modules) throws IOException {
+            List<Artifact> artifacts = new ArrayList<>();
+            for (String module : modules.split(" ", -1)) {
+                if (artifacts.isEmpty() || Files.exists(root.resolve(module))) {
+                    artifacts.add(of(root.resolve(module)));
+                }
+            }
+            return artifacts;
+        }
+
         static Artifact of(Path module) throws IOException {
             Properties pom = new Properties();
             try (InputStream in = Files.newInputStream(module.resolve("target/maven-archiver/pom.properties"))) {

@@ -149,7 +149,7 @@ class BrokerConfigTest {
     /** The block of settings in docs/operations/deploy.md, as its reader copies it. */
     @Test
     void theExampleForThreeMachinesIsOne(@TempDir Path dir) throws Exception {
-        String example = Files.readAllLines(Path.of("../docs/operations/deploy.md")).stream()
+        String example = Files.readAllLines(Path.of("../../docs/operations/deploy.md")).stream()
                 .dropWhile(line -> !line.startsWith("    node.id="))
                 .takeWhile(line -> line.startsWith("    "))
                 .map(String::strip)

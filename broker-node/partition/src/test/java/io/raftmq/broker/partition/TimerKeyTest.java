@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.broker.filter.KeyFilter;
 import io.raftmq.broker.filter.StoredProperties;
-import io.raftmq.broker.gateway.common.CheckTerms;
 import io.raftmq.broker.partition.model.BatchRefusedException;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.held.HeldAccess;
@@ -85,7 +84,13 @@ final class TimerKeyTest {
     void cancellingFreesDedupeKeysAndLeavesHalfMessages() {
         CheckedBatch once = batch(List.of(record(0, KEY, Map.of(MessageRecord.DEDUPE_KEY, "once"))));
         send(once);
-        TransactionTerms terms = CheckTerms.of("shop", 60_000, Duration.ofMinutes(1));
+        TransactionTerms terms = TransactionTerms.newBuilder()
+                .setProducerGroup("shop")
+                .setFirstCheckMs(60_000)
+                .setCheckIntervalMs(60_000)
+                .setMaxCheckIntervalMs(60_000)
+                .setTimeoutMs(Duration.ofHours(4).toMillis())
+                .build();
         p.committed(p.leader.decideHalf(batch(List.of(record(MessageRecord.HALF, KEY, Map.of()))), terms, p.now));
         assertThat(cancel(() -> {})).isOne();
         assertThat(p.machine.waiting().openTransactions()).isOne();

@@ -57,7 +57,7 @@ class RocketMqPropertyTest {
 
     @Test
     void theReferenceHasEveryRowAndEveryGrpcField() throws Exception {
-        String page = Files.readString(Path.of("../docs/reference/rocketmq-properties.md"));
+        String page = Files.readString(Path.of("../../docs/reference/rocketmq-properties.md"));
         assertThat(page.lines()
                         .filter(line -> line.startsWith("| `"))
                         .map(line -> line.substring(0, line.lastIndexOf(" | "))))
