@@ -227,7 +227,7 @@ final class ManualTest {
     /** The changelog may name what has been removed. */
     private static List<String> currentPages() {
         return Repository.pages().stream()
-                .filter(page -> !page.matches("(CHANGELOG|docs/earlier-releases|docs/release-[0-9.]+)\\.md"))
+                .filter(page -> !page.equals("CHANGELOG.md"))
                 .toList();
     }
 
