@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SingleNode;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.URI;

@@ -7,6 +7,7 @@ import io.raftmq.broker.cluster.MetadataForwarder;
 import io.raftmq.broker.cluster.PartitionReports;
 import io.raftmq.broker.cluster.clock.Uptime;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.net.PortTls;

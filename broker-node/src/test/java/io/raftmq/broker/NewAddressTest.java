@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.broker.cluster.identity.Founder;
 import io.raftmq.broker.cluster.identity.Identity;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.AlterClusterRequest;
 import io.raftmq.client.wire.proto.NodeInfo;

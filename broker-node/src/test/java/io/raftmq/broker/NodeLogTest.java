@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.config.LoadedConfig;
+import io.raftmq.broker.fixture.Jvms;
+import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;
 import io.raftmq.client.RaftMqClient;

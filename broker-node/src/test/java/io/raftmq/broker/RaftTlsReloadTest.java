@@ -2,6 +2,8 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.TestAuthority;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.simulation.Simulation;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,15 @@
 package io.raftmq.broker;
 
-import static io.raftmq.broker.StoredEntry.inMetadata;
-import static io.raftmq.broker.StoredEntry.inPartition;
+import static io.raftmq.broker.fixture.StoredEntry.inMetadata;
+import static io.raftmq.broker.fixture.StoredEntry.inPartition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.RecoverRun;
+import io.raftmq.broker.fixture.StoredEntry;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.tool.recovery.Consent;
 import io.raftmq.broker.tool.recovery.Coordinator;
 import io.raftmq.broker.tool.recovery.Survivor;

@@ -3,6 +3,10 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RecoverRun;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.tool.recovery.Consent;
 import io.raftmq.broker.tool.recovery.Coordinator;
 import io.raftmq.broker.tool.recovery.Survivor;

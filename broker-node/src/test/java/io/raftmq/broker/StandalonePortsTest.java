@@ -3,6 +3,7 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.Nodes;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.raftmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Jvms;
 import io.raftmq.store.FaultHandler;
 import io.raftmq.store.state.StateOptions;
 import io.raftmq.store.state.StateStore;

@@ -3,6 +3,8 @@ package io.raftmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestAuthority;
 import io.raftmq.store.transport.net.NodeTls;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -49,8 +49,15 @@ class ScriptBuildTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"broker-node/src/main/jte/page.jte", "broker-node/src/main/resources/logback.xml",
- "broker-node/partition/src/main/java/A.java", "broker-node/core/pom.xml", "broker-node/gateway/src/main/proto/a.proto", "broker-node/tools/src/main/java/A.java"})
+    @ValueSource(
+            strings = {
+                "broker-node/src/main/jte/page.jte",
+                "broker-node/src/main/resources/logback.xml",
+                "broker-node/partition/src/main/java/A.java",
+                "broker-node/core/pom.xml",
+                "broker-node/gateway/src/main/proto/a.proto",
+                "broker-node/tools/src/main/java/A.java"
+            })
     void aCheckoutBuildsAfterAChange(String source) throws Exception {
         makeItACheckout();
         Path changed = write(source, "");

@@ -1,8 +1,8 @@
 package io.raftmq.chaos.release;
 
-import io.raftmq.broker.HttpNames;
 import io.raftmq.broker.Main;
 import io.raftmq.broker.config.Setting;
+import io.raftmq.broker.fixture.HttpNames;
 import io.raftmq.client.cli.CliModel;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.raftmq.chaos.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.GatewayContent;
+import io.raftmq.broker.fixture.GatewayContent;
 import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.wire.scram.ClusterKey;

@@ -8,7 +8,7 @@ import static io.raftmq.chaos.release.Level4Content.TIERED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.raftmq.broker.GatewayContent;
+import io.raftmq.broker.fixture.GatewayContent;
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClaimStatus;

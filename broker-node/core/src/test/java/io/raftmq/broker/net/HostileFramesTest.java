@@ -3,10 +3,10 @@ package io.raftmq.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
-import io.raftmq.broker.WireProbe;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Payload;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.Frame;

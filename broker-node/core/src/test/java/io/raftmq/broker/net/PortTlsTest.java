@@ -3,9 +3,9 @@ package io.raftmq.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.broker.TestAuthority;
-import io.raftmq.broker.WireProbe;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.TestAuthority;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.PingRequest;

@@ -3,9 +3,9 @@ package io.raftmq.broker.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.broker.WireProbe;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.broker.request.common.ApiTable;

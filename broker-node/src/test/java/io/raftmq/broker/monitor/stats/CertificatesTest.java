@@ -3,7 +3,7 @@ package io.raftmq.broker.monitor.stats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
-import io.raftmq.broker.TestAuthority;
+import io.raftmq.broker.fixture.TestAuthority;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.client.wire.tls.PemFile;
 import java.nio.file.Files;

@@ -1,9 +1,14 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.client.DeadLetterFilter;

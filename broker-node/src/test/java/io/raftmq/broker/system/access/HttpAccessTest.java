@@ -1,12 +1,18 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.access;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.routerOf;
+import static io.raftmq.broker.NodeInternals.servicesOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.broker.web.http.Need;
 import io.raftmq.broker.web.http.Router;
 import io.raftmq.broker.web.http.WebResponse;
@@ -84,11 +90,11 @@ class HttpAccessTest {
         }
         starter.shutdown();
         for (BrokerNode node : NODES) {
-            addRoutes(node.router());
+            addRoutes(routerOf(node));
             Nodes.await(
                     "ready",
                     () -> node.view().notReadyBecause().isEmpty()
-                            && node.api().image().featureLevel() >= 3);
+                            && apiOf(node).image().featureLevel() >= 3);
         }
         root = connect(ClusterKey.USER, GuardedGateway.KEY);
         root.admin().createTopic("orders", 1, TopicSettings.defaults());
@@ -119,8 +125,7 @@ class HttpAccessTest {
                                 ResetOffsetRequest.newBuilder()
                                         .setGroup("other")
                                         .setEarliest(true)
-                                        .setTopicUid(NODES.get(0)
-                                                .api()
+                                        .setTopicUid(apiOf(NODES.get(0))
                                                 .image()
                                                 .topic("orders")
                                                 .orElseThrow()
@@ -264,11 +269,11 @@ class HttpAccessTest {
     @Test
     void aLeaseCanBeRenewedRetriedAndRejectedAndALongPollEndsWithItsClient() throws Exception {
         BrokerNode node = NODES.get(1);
-        Nodes.await("the user is known", () -> node.api().image().users().containsKey("boss"));
+        Nodes.await("the user is known", () -> apiOf(node).image().users().containsKey("boss"));
         Principal boss =
-                new Principal("boss", node.api().image().users().get("boss").verifier());
+                new Principal("boss", apiOf(node).image().users().get("boss").verifier());
         AtomicBoolean connected = new AtomicBoolean(true);
-        try (InProcessClients inside = new InProcessClients(node.services(), "127.0.0.1", node.clientPort())) {
+        try (InProcessClients inside = new InProcessClients(servicesOf(node), "127.0.0.1", node.clientPort())) {
             UserClient client = inside.open(boss, InetAddress.getLoopbackAddress(), connected::get, false);
             client.admin().createTopic("jobs", 1, TopicSettings.defaults());
             client.send(Message.of("jobs", "job".getBytes(UTF_8))).get();
@@ -313,7 +318,7 @@ class HttpAccessTest {
         assertThat(as("watcher", 0, "GET /api/topics").body()).contains("orders");
         assertThat(as("watcher", 0, "POST /api/send/orders").statusCode()).isEqualTo(403);
         try (RaftMqClient watcher = connect("watcher", PASSWORD);
-                InProcessClients inside = new InProcessClients(NODES.get(0).services(), "127.0.0.1", 1)) {
+                InProcessClients inside = new InProcessClients(servicesOf(NODES.get(0)), "127.0.0.1", 1)) {
             Admin admin = watcher.admin();
             assertThat(admin.listTopics()).contains("orders");
             assertThat(admin.listClients(1)).isNotEmpty();

@@ -1,10 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.access;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftmq.broker.access.SecretSeal;
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.RaftMqClient;
@@ -80,7 +86,7 @@ class SigningSecretTest {
                     "feature level 3",
                     () -> IntStream.rangeClosed(1, 3)
                             .allMatch(id ->
-                                    cluster.node(id).api().image().featureLevel() >= FeatureLevel.SIGNING_SECRETS));
+                                    apiOf(cluster.node(id)).image().featureLevel() >= FeatureLevel.SIGNING_SECRETS));
             ClientOptions options = ClientOptions.builder(
                             "127.0.0.1:" + cluster.node(1).clientPort())
                     .credentials(ClusterKey.USER, OLD.toCharArray())
@@ -94,7 +100,7 @@ class SigningSecretTest {
                                     GuardedGateway.PASSWORD,
                                     RemotingProbe.secretOf(user).toCharArray());
                     try (RemotingProbe probe =
-                            new RemotingProbe(cluster.node(id).rocketMq().brokerAddress(), user)) {
+                            new RemotingProbe(rocketMqOf(cluster.node(id)).brokerAddress(), user)) {
                         assertThat(probe.ask(ROUTE).code()).isZero();
                     }
                 }

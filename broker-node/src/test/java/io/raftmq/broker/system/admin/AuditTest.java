@@ -1,7 +1,9 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SharedCluster;
 import io.raftmq.client.Audit;
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.ConsumerInterceptor;

@@ -1,7 +1,9 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.monitor.stats.Backlog;
 import io.raftmq.broker.monitor.stats.ClusterStats;
 import io.raftmq.broker.monitor.stats.History;

@@ -1,8 +1,11 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SingleNode;
 import io.raftmq.client.ClientConnection;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.RaftMqClient;
@@ -87,8 +90,7 @@ class CommandLineTest {
         cli(0, "group alter early-readers --lite-bind-topic early");
         Nodes.await(
                 "the binding",
-                () -> node.node
-                        .api()
+                () -> apiOf(node.node)
                         .image()
                         .settingsOf("early-readers")
                         .attributes()
@@ -98,8 +100,7 @@ class CommandLineTest {
         cli(0, "topic alter early --lite");
         Nodes.await(
                 "the parent",
-                () -> node.node
-                        .api()
+                () -> apiOf(node.node)
                         .image()
                         .topic("early")
                         .orElseThrow()

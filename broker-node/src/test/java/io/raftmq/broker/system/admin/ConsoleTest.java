@@ -1,9 +1,18 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
+import static io.raftmq.broker.NodeInternals.routerOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
 import io.raftmq.broker.gateway.grpc.proto.ClientType;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.web.console.view.Links;
@@ -83,7 +92,7 @@ class ConsoleTest {
         Nodes.await(
                 "ready",
                 () -> node.view().notReadyBecause().isEmpty()
-                        && node.api().image().featureLevel() >= 3);
+                        && apiOf(node).image().featureLevel() >= 3);
         client = RaftMqClient.connect(ClientOptions.builder("127.0.0.1:" + node.clientPort())
                 .credentials(ClusterKey.USER, GuardedGateway.KEY.toCharArray())
                 .build());
@@ -149,11 +158,11 @@ class ConsoleTest {
 
     @Test
     void theNodeIsNotReadyUntilItHasAllRoutes() throws Exception {
-        node.router().setComplete(false);
+        routerOf(node).setComplete(false);
         try {
             assertThat(send(as(null, "/health/ready")).statusCode()).isEqualTo(503);
         } finally {
-            node.router().setComplete(true);
+            routerOf(node).setComplete(true);
         }
     }
 
@@ -186,7 +195,7 @@ class ConsoleTest {
         assertThat(send(as("watcher", "/topics/open")).body())
                 .contains("id=\"restricted\"", "id=\"partitions\"")
                 .doesNotContain("/actions/", "/messages");
-        for (Route route : node.router().routes()) {
+        for (Route route : routerOf(node).routes()) {
             if (route.pattern().startsWith("/actions/") && route.method().equals("POST")) {
                 assertThat(post("watcher", route.pattern()).statusCode())
                         .as(route.pattern())
@@ -329,7 +338,7 @@ class ConsoleTest {
             act("group-pause", "group", name);
             Nodes.await(
                     "the pause",
-                    () -> node.api().image().settingsOf(name).attributes().paused());
+                    () -> apiOf(node).image().settingsOf(name).attributes().paused());
             MessageId next = producer.send(wanted).messageId();
             Nodes.await(
                     "its lease or fetch",
@@ -542,8 +551,8 @@ class ConsoleTest {
     @Test
     void rocketMqAndGrpcClientsAreListedAndConflictingSubscriptionsAreShown() throws Exception {
         admin.createTopic("news", 1, TopicSettings.defaults());
-        try (RemotingProbe first = new RemotingProbe(node.rocketMq().brokerAddress(), "boss");
-                RemotingProbe second = new RemotingProbe(node.rocketMq().brokerAddress(), "boss");
+        try (RemotingProbe first = new RemotingProbe(rocketMqOf(node).brokerAddress(), "boss");
+                RemotingProbe second = new RemotingProbe(rocketMqOf(node).brokerAddress(), "boss");
                 GrpcProbe grpc = new GrpcProbe(node, null).as("boss")) {
             join(first, "first<b>", "sport");
             join(second, "second", "weather");

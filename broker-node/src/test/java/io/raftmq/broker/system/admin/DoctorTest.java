@@ -1,5 +1,6 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +9,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.PageCommands;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.monitor.log.LogLines;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;
@@ -97,7 +102,7 @@ class DoctorTest {
             bootstrap = "127.0.0.1:" + cluster.node(1).clientPort();
             Nodes.await(
                     "signing secrets",
-                    () -> cluster.node(1).api().image().featureLevel() >= FeatureLevel.SIGNING_SECRETS);
+                    () -> apiOf(cluster.node(1)).image().featureLevel() >= FeatureLevel.SIGNING_SECRETS);
             plant();
             awaitChecks("boss");
             runTheRunbook();

@@ -1,8 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.replica.runtime.Audience;
 import io.raftmq.broker.replica.runtime.EarlyTrim;
 import io.raftmq.client.ConsumeResult;
@@ -131,7 +135,7 @@ class GroupLedgerTest {
         send("ok", "ok", "ok");
         Nodes.await("the early deletion", () -> {
             BrokerNode node = cluster.node(cluster.leaderOf(orders));
-            Audience audience = Audience.byTopic(node.api().image()).get(orders);
+            Audience audience = Audience.byTopic(apiOf(node).image()).get(orders);
             node.view().partitions().get(new GroupId(orders, 0)).trimEarly(new EarlyTrim(audience, 0, Long.MAX_VALUE));
             return ledger("billing").counts().of(GroupLedger.Part.DELETED_FOR_SPACE) == 2;
         });

@@ -1,8 +1,11 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SingleNode;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;

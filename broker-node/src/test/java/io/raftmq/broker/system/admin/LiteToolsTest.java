@@ -1,9 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.fixture.BackupTool;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RestClient;
+import io.raftmq.broker.fixture.SingleNode;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.tool.dump.DumpCommand;
 import io.raftmq.client.Admin;
@@ -207,7 +213,7 @@ class LiteToolsTest {
     private void resetWithoutForce(long offset) throws IOException {
         Map<String, String> fields =
                 Map.of("topic", "chat", "group", GROUP, "timestamp", "0", "offset", "" + offset, "isForce", "false");
-        try (RemotingProbe mqadmin = new RemotingProbe(single.node.rocketMq().brokerAddress(), null)) {
+        try (RemotingProbe mqadmin = new RemotingProbe(rocketMqOf(single.node).brokerAddress(), null)) {
             assertThat(mqadmin.ask(Command.request(222, fields)).code()).isZero();
         }
     }

@@ -1,9 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
+import static io.raftmq.broker.NodeInternals.liveSettingsOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.monitor.log.LogLevels;
 import io.raftmq.client.Admin;
 import io.raftmq.client.NodeSettings;
@@ -112,7 +116,7 @@ class LiveChangesTest {
     @Test
     @Order(1)
     void theSettingsRunbookWorks() throws Exception {
-        cluster.node(2).settings().onLogLevels(new LogLevels());
+        liveSettingsOf(cluster.node(2)).onLogLevels(new LogLevels());
         for (String command : commandsOf("settings.md")) {
             assertThat(cli(1, 0, command)).doesNotContain("warning");
             assertThat(LoggerFactory.getLogger("io.raftmq.store.raft.Any").isDebugEnabled())

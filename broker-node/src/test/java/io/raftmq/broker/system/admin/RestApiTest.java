@@ -1,10 +1,14 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
+import static io.raftmq.broker.NodeInternals.routerOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftmq.broker.RestClient.Reply;
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RestClient;
+import io.raftmq.broker.fixture.RestClient.Reply;
 import io.raftmq.broker.monitor.stats.Snapshots;
 import io.raftmq.broker.web.http.Router;
 import io.raftmq.broker.web.http.WebServer;
@@ -163,7 +167,7 @@ class RestApiTest {
 
     @Test
     void theDocumentListsExactlyTheRoutes() {
-        assertThat(cluster.node.router().routes().stream()
+        assertThat(routerOf(cluster.node).routes().stream()
                         .filter(route -> route.pattern().startsWith("/api/v1/")
                                 && !route.pattern().endsWith("openapi.json"))
                         .map(route -> route.method() + " " + route.pattern()))

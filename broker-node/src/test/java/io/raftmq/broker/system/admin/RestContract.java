@@ -1,11 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftmq.broker.RestClient.Operation;
-import io.raftmq.broker.RestClient.Reply;
+import io.raftmq.broker.fixture.RestClient;
+import io.raftmq.broker.fixture.RestClient.Operation;
+import io.raftmq.broker.fixture.RestClient.Reply;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

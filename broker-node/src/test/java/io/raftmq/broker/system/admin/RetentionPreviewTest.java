@@ -1,8 +1,11 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.ClassicMember;
+import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.client.Admin;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;

@@ -1,8 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.RestClient;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.client.Compression;

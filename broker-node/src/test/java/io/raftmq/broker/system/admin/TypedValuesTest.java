@@ -1,8 +1,10 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.User;
 import io.raftmq.client.cli.RaftMqCli;

@@ -1,9 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.backup;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.broker.fixture.BackupTool;
+import io.raftmq.broker.fixture.ClassicMember;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.SharedCluster;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.TopicPartition;
@@ -151,8 +158,7 @@ class BackupEdgesTest {
             assertThatThrownBy(running::run).hasMessage("down");
 
             RestoreReplicaRequest.Builder write = RestoreReplicaRequest.newBuilder()
-                    .setTopicUid(small.node(1)
-                            .api()
+                    .setTopicUid(apiOf(small.node(1))
                             .image()
                             .topic("archive")
                             .orElseThrow()
@@ -191,8 +197,7 @@ class BackupEdgesTest {
 
         tool.run(0, "restore STORE --topic orders --yes --id " + id);
         assertThat(tool.bodies("orders", 0)).containsExactly("first");
-        assertThat(cluster.node(1)
-                        .api()
+        assertThat(apiOf(cluster.node(1))
                         .image()
                         .topic("orders")
                         .orElseThrow()
@@ -254,7 +259,7 @@ class BackupEdgesTest {
     void belowLevelFourARestoreThatWouldExpireDeadLettersIsRefused(@TempDir Path dir) throws Exception {
         try (TestCluster old = new TestCluster(dir, 1, Map.of("feature.level", "3"));
                 Orders orders = Orders.at(old.node(1))) {
-            Nodes.await("level 3", () -> old.node(1).api().image().featureLevel() == 3);
+            Nodes.await("level 3", () -> apiOf(old.node(1)).image().featureLevel() == 3);
             orders.create("orders", 1);
             try (SimpleConsumer consumer = orders.consumer("billing", "orders")) {
                 consumer.reject(Orders.lease(consumer, 1).get(0), "no");
@@ -282,7 +287,7 @@ class BackupEdgesTest {
     }
 
     private void deleteTopics() {
-        cluster.node(1).api().image().topicUids().keySet().forEach(tool.client.admin()::deleteTopic);
+        apiOf(cluster.node(1)).image().topicUids().keySet().forEach(tool.client.admin()::deleteTopic);
     }
 
     private static void commit(String group, String topic, int queue, long offset) throws IOException {

@@ -1,9 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
 import io.raftmq.client.Admin;
 import io.raftmq.client.AssignmentListener;
 import io.raftmq.client.DeadLetterFilter;

@@ -1,5 +1,6 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.backup;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.Main;
+import io.raftmq.broker.fixture.Jvms;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.PageCommands;
+import io.raftmq.broker.fixture.StoredEntry;
 import io.raftmq.broker.tool.dump.DumpCommand;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
@@ -268,7 +276,7 @@ class DumpTest {
         try (BrokerNode node = Nodes.start(Nodes.config(1, data, Map.of("retention.check", "1s")));
                 Orders orders = Orders.at(node)) {
             orders.create("owed", 4);
-            id = node.api().image().topic("owed").orElseThrow().group(0);
+            id = apiOf(node).image().topic("owed").orElseThrow().group(0);
             try (SimpleConsumer billing = orders.consumer("billing", "owed");
                     SimpleConsumer audit = orders.consumer("audit", "owed")) {
                 Orders.lease(audit, 1);

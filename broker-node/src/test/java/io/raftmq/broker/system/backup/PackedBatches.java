@@ -1,4 +1,4 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.backup;
 
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;

@@ -1,8 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.backup;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.BackupTool;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RecoverRun;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.cli.backup.RestoreRun;
 import io.raftmq.client.wire.DiskRoom;
@@ -43,7 +48,7 @@ class RestoreAfterRecoveryTest {
                 cluster.join(3);
                 Nodes.await(
                         "two replicas",
-                        () -> cluster.node(1).api().image().partitions().values().stream()
+                        () -> apiOf(cluster.node(1)).image().partitions().values().stream()
                                 .noneMatch(partition -> partition.moving()));
                 assertThatThrownBy(old.plan("orders", List.of(1), old.store(key -> {
                             throw new IOException("down");

@@ -1,5 +1,6 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.cluster;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +13,9 @@ import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.LocalCaller;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.PullConsumer;
 import io.raftmq.client.PullConsumerOptions;
@@ -78,7 +82,7 @@ class BrokerApiTest {
                     ErrorCode.FORBIDDEN);
         }
 
-        int leader = cluster.node(1).api().leaderOf(uid, 0);
+        int leader = apiOf(cluster.node(1)).leaderOf(uid, 0);
         int other = leader % 3 + 1;
         cluster.stop(leader);
         assertThat(call(other, "writer", produce(3)).header().getBaseOffset()).isEqualTo(3);
@@ -135,7 +139,7 @@ class BrokerApiTest {
             root.admin().createUser(new User("reader", false, new User.Grants(List.of(), orders, List.of())), password);
         }
         for (int node = 1; node <= 3; node++) {
-            BrokerApi api = cluster.node(node).api();
+            BrokerApi api = apiOf(cluster.node(node));
             Nodes.await("the users are known", () -> api.image().users().get("reader") != null);
             uid = api.image().topic("orders").orElseThrow().uid();
         }
@@ -156,7 +160,7 @@ class BrokerApiTest {
     }
 
     private <T extends Message> Response<T> call(int node, String user, Request<T> request) throws Exception {
-        BrokerApi api = cluster.node(node).api();
+        BrokerApi api = apiOf(cluster.node(node));
         Principal who = user == null
                 ? null
                 : new Principal(user, api.image().users().get(user).verifier());

@@ -1,9 +1,11 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

@@ -1,8 +1,11 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.cluster;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.simulation.Simulation;
 import java.nio.file.Path;
@@ -28,7 +31,7 @@ class FirstReadinessTest {
             new Thread(forming).start();
             Nodes.await("node 1 has started", () -> cluster.isRunning(1));
             cluster.awaitReady(1);
-            int levelWhenReady = cluster.node(1).api().image().featureLevel();
+            int levelWhenReady = apiOf(cluster.node(1)).image().featureLevel();
             forming.get();
 
             assertThat(levelWhenReady).isEqualTo(FeatureLevel.SUPPORTED);

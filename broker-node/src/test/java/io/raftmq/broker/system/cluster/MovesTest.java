@@ -1,9 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.admin.LeaderlessLines;
 import io.raftmq.broker.admin.NodeView;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.DrainNodeRequest;

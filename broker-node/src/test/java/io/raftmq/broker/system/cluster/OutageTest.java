@@ -1,7 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.cluster;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.RaftMqClient;
@@ -112,7 +118,7 @@ class OutageTest {
         // With one peer left, a pause of that peer closes the gateway's connections.
         Nodes.await("a classic client's refusal", () -> {
             try (RemotingProbe probe =
-                    new RemotingProbe(cluster.node(1).rocketMq().brokerAddress(), "boss")) {
+                    new RemotingProbe(rocketMqOf(cluster.node(1)).brokerAddress(), "boss")) {
                 return probe.ask(Command.request(30, Map.of("topic", "logs", "queueId", "" + partition)))
                         .remark()
                         .contains(NO_QUORUM);
@@ -186,6 +192,6 @@ class OutageTest {
     }
 
     private MetadataImage image() {
-        return cluster.node(1).api().image();
+        return apiOf(cluster.node(1)).image();
     }
 }

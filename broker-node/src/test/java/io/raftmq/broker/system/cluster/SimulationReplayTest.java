@@ -1,8 +1,9 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.simulation.Simulation;
 import io.raftmq.simulation.hooks.Clocks;
 import io.raftmq.simulation.scheduler.Scheduler;

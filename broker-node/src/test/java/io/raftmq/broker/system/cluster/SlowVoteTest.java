@@ -1,9 +1,11 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.cluster;
 
+import static io.raftmq.broker.NodeInternals.servicesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.channel.EventLoop;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqClient;
@@ -42,7 +44,7 @@ class SlowVoteTest {
             }
             int slow = cluster.metaLeader() % 3 + 1;
             List<Integer> fast = List.of(slow % 3 + 1, (slow + 1) % 3 + 1);
-            EventLoop loop = cluster.node(slow).services().loops().next();
+            EventLoop loop = servicesOf(cluster.node(slow)).loops().next();
             Thread thread = loop.submit(Thread::currentThread).get();
 
             cluster.host(slow).slowFsync(Duration.ofMillis(2_300));

@@ -1,9 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.cluster;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.cluster.MetadataFreshness;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.Admin;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
@@ -100,7 +104,7 @@ final class StaleMetadataTest {
             }
             keepFor(SHORT, client.admin());
             Nodes.awaitMetadataSpread(cluster.running());
-            return cluster.node(1).api().image().topic("orders").orElseThrow().uid();
+            return apiOf(cluster.node(1)).image().topic("orders").orElseThrow().uid();
         }
     }
 

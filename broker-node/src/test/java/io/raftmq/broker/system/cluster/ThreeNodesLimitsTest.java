@@ -1,8 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.DamagedFiles;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SingleNode;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;

@@ -1,7 +1,11 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;

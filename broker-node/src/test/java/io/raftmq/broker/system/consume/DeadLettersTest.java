@@ -1,7 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.Acks;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.SharedCluster;
 import io.raftmq.client.BatchResult;
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.DeadLetter;

@@ -1,4 +1,4 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.DamagedFiles;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SingleNode;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;

@@ -1,9 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.PooledByteBufAllocator;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SingleNode;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.ErrorCode;

@@ -1,9 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.Acks;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.QueueReader;
+import io.raftmq.broker.fixture.SharedCluster;
 import io.raftmq.client.Compression;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.Filter;

@@ -1,7 +1,9 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
 import io.raftmq.client.wire.proto.DescribeGroupResponse;

@@ -1,4 +1,4 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
 import io.raftmq.client.MessageView;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SingleNode;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.BatchResult;
 import io.raftmq.client.Compression;
 import io.raftmq.client.ConsumeResult;

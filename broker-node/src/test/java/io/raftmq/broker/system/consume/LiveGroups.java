@@ -1,5 +1,6 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqClient;

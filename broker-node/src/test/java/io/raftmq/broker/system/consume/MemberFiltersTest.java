@@ -1,8 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SharedCluster;
 import io.raftmq.broker.gateway.common.lease.Sources;
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.DeadLetterFilter;
@@ -140,7 +145,7 @@ class MemberFiltersTest {
                 .containsOnlyKeys(next);
 
         String queue = "%DLQ%" + name;
-        assertThat(Sources.behind(cluster.node(1).api().image(), queue))
+        assertThat(Sources.behind(apiOf(cluster.node(1)).image(), queue))
                 .extracting(topic -> topic.name())
                 .contains(name);
         try (SimpleConsumer reader = client.simpleConsumer(

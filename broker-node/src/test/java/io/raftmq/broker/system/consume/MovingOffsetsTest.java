@@ -1,9 +1,11 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
-import static io.raftmq.broker.LiveGroups.PARTITIONS;
+import static io.raftmq.broker.system.consume.LiveGroups.PARTITIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SharedCluster;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ConsumeResult;
 import io.raftmq.client.FailureCode;

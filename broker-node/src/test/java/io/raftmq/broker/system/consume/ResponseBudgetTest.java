@@ -1,12 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
+import static io.raftmq.broker.NodeInternals.servicesOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.api.Recipient;
 import io.raftmq.broker.api.ReservedMemory;
 import io.raftmq.broker.api.ResponseMemory;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Compression;
 import io.raftmq.client.Message;
@@ -62,7 +66,7 @@ class ResponseBudgetTest {
                     port(node.rocketMqAddress().orElseThrow()),
                     port(node.grpcAddress().orElseThrow()),
                     node.httpPort()));
-            BUDGETS.add(node.services().server().responses());
+            BUDGETS.add(servicesOf(node).server().responses());
         }
         client = RaftMqClient.connect(
                 ClientOptions.builder("127.0.0.1:" + cluster.node(1).clientPort())
@@ -150,7 +154,7 @@ class ResponseBudgetTest {
                         .setSettings(TopicSettings.newBuilder().setReplicationFactor(1))
                         .build());
         for (int id = 1; id <= 2; id++) {
-            var api = cluster.node(id).services().api();
+            var api = servicesOf(cluster.node(id)).api();
             Nodes.await("the topic is known", () -> api.image().topic(topic).isPresent());
         }
         byte[] body = new byte[bytes];
@@ -163,8 +167,7 @@ class ResponseBudgetTest {
                 producer.send(Message.builder(topic).key("k").body(body).build());
             }
         }
-        long uid = cluster.node(1)
-                .services()
+        long uid = servicesOf(cluster.node(1))
                 .api()
                 .image()
                 .topic(topic)

@@ -1,4 +1,4 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

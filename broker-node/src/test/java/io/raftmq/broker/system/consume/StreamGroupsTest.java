@@ -1,8 +1,10 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.consume;
 
-import static io.raftmq.broker.LiveGroups.PARTITIONS;
+import static io.raftmq.broker.system.consume.LiveGroups.PARTITIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SharedCluster;
 import io.raftmq.client.ConsumerInterceptor;
 import io.raftmq.client.MessageView;
 import io.raftmq.client.StartFrom;

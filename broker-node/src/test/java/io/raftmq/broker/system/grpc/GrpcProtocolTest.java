@@ -1,9 +1,14 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.grpc;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.broker.gateway.grpc.codec.Handle;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.codec.Statuses;
@@ -92,7 +97,7 @@ class GrpcProtocolTest {
         Nodes.await(
                 "ready",
                 () -> node.view().notReadyBecause().isEmpty()
-                        && node.api().image().featureLevel() >= 3);
+                        && apiOf(node).image().featureLevel() >= 3);
         client = RaftMqClient.connect("127.0.0.1:" + node.clientPort());
     }
 
@@ -106,7 +111,8 @@ class GrpcProtocolTest {
     @BeforeEach
     void createTopic() throws Exception {
         client.admin().createTopic(requests.topic(), 1, TopicSettings.defaults().withMaxMessageBytes(64 << 10));
-        var partition = node.api().image().topic(requests.topic()).orElseThrow().group(0);
+        var partition =
+                apiOf(node).image().topic(requests.topic()).orElseThrow().group(0);
         Nodes.await("a leader", () -> {
             var replica = node.view().partitions().get(partition);
             return replica != null && replica.status().leads();
@@ -364,7 +370,7 @@ class GrpcProtocolTest {
             open.end();
             assertThat(receive(second.receive())).isEqualTo(Code.MESSAGE_NOT_FOUND);
 
-            assertThat(node.api().image().group(requests.group()).orElseThrow().subscriptions())
+            assertThat(apiOf(node).image().group(requests.group()).orElseThrow().subscriptions())
                     .containsEntry(requests.topic(), "new");
             assertThat(changed.receive(tagged("new"))).hasSize(1);
         }
@@ -568,7 +574,7 @@ class GrpcProtocolTest {
     @Test
     void aSendBeyondAQuotaGetsTooManyRequestsAndIsNotStored() throws Exception {
         client.admin().setQuota(new Quota(Quota.Kind.TOPIC, requests.topic(), 0, 1, 0, 0));
-        Nodes.await("the quota", () -> !node.api().image().quotas().isEmpty());
+        Nodes.await("the quota", () -> !apiOf(node).image().quotas().isEmpty());
 
         // The first send takes hours' worth of the quota.
         assertThat(probe.code("SendMessage", requests.send(zeros(32 << 10), PLAIN)))
@@ -576,7 +582,7 @@ class GrpcProtocolTest {
         assertThat(send(PLAIN)).isEqualTo(Code.TOO_MANY_REQUESTS);
 
         client.admin().deleteQuota(Quota.Kind.TOPIC, requests.topic());
-        Nodes.await("no quota", () -> node.api().image().quotas().isEmpty());
+        Nodes.await("no quota", () -> apiOf(node).image().quotas().isEmpty());
         assertThat(SendMessageResponse.parseFrom(probe.ask("SendMessage", requests.send(PLAIN)))
                         .getEntries(0)
                         .getOffset())

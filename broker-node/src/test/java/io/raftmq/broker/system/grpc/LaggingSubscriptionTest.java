@@ -1,5 +1,7 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.grpc;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.servicesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +12,8 @@ import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SharedCluster;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.lease.Demand;
 import io.raftmq.broker.gateway.common.lease.LeaseClient;
@@ -52,7 +56,7 @@ class LaggingSubscriptionTest {
         cluster.produce(uid, 0);
         Nodes.await(
                 "the feature level",
-                () -> cluster.node(1).api().image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS);
+                () -> apiOf(cluster.node(1)).image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS);
     }
 
     @Test
@@ -92,7 +96,7 @@ class LaggingSubscriptionTest {
     @Test
     void theFirstReceiveWithEachFilterWaitsForTheLeaders() throws Exception {
         subscribe("workers", "a");
-        GatewayServices node = cluster.node(1).services();
+        GatewayServices node = servicesOf(cluster.node(1));
         Worker worker = new Worker(node, 0);
         GroupStart start = new GroupStart(StartFrom.START_EARLIEST, 0, false);
         LeaseConsumer consumer =
@@ -109,21 +113,21 @@ class LaggingSubscriptionTest {
 
     @Test
     void aFirstReceiveWaitsForANodeWhoseMetadataLags() throws Exception {
-        Worker worker = new Worker(cluster.node(1).services(), 2);
+        Worker worker = new Worker(servicesOf(cluster.node(1)), 2);
 
         assertThat(worker.receive(consumer(worker, "lagging"), "*")).contains("receive");
     }
 
     @Test
     void aFirstReceiveWaitsForTheMetadataAsLongAsItWouldForAMessage() throws Exception {
-        Worker worker = new Worker(cluster.node(1).services(), 12);
+        Worker worker = new Worker(servicesOf(cluster.node(1)), 12);
 
         assertThat(worker.receive(consumer(worker, "patient"), "*", 60_000)).contains("receive");
     }
 
     @Test
     void aReceiveFailsIfTheMetadataLagsBeyondItsWait() {
-        Worker worker = new Worker(cluster.node(1).services(), Integer.MAX_VALUE);
+        Worker worker = new Worker(servicesOf(cluster.node(1)), Integer.MAX_VALUE);
 
         assertThatThrownBy(() -> worker.receive(consumer(worker, "hasty"), "*", 1_000))
                 .hasRootCauseMessage("timed out");

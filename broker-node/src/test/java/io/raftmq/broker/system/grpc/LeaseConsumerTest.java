@@ -1,9 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.grpc;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.servicesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RestClient;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.proto.ClientType;
 import io.raftmq.broker.gateway.grpc.proto.Code;
@@ -366,7 +373,7 @@ class LeaseConsumerTest {
                 .subscribe(topic, "slow")
                 .startFrom(StartFrom.earliest())
                 .build();
-        try (InProcessClients clients = new InProcessClients(cluster.node(1).services(), "127.0.0.1", 1)) {
+        try (InProcessClients clients = new InProcessClients(servicesOf(cluster.node(1)), "127.0.0.1", 1)) {
             UserClient worker = clients.open(null, InetAddress.getLoopbackAddress(), () -> true, false);
             Receipt receipt = Receipt.of(worker.receive(options, 1, Duration.ofHours(1), Duration.ofMinutes(1))
                     .get()
@@ -404,11 +411,14 @@ class LeaseConsumerTest {
 
         ReceiveRequest start = ReceiveRequest.newBuilder()
                 .setGroup(group + "-new")
-                .setTopicUid(
-                        cluster.node(1).api().image().topic(topic).orElseThrow().uid())
+                .setTopicUid(apiOf(cluster.node(1))
+                        .image()
+                        .topic(topic)
+                        .orElseThrow()
+                        .uid())
                 .setWatch(true)
                 .build();
-        var node = cluster.node(1).services();
+        var node = servicesOf(cluster.node(1));
         node.callAsNode(node.loops().next(), Request.of(ApiKey.RECEIVE, start)).get();
         assertThat(client.admin().groupProgress(group + "-new", topic).get(0).offset())
                 .as("the position of a group that starts meanwhile")
@@ -505,8 +515,8 @@ class LeaseConsumerTest {
     private static void awaitImages(Predicate<MetadataImage> condition) throws Exception {
         Nodes.await(
                 "the metadata",
-                () -> condition.test(cluster.node(1).api().image())
-                        && condition.test(cluster.node(2).api().image()));
+                () -> condition.test(apiOf(cluster.node(1)).image())
+                        && condition.test(apiOf(cluster.node(2)).image()));
     }
 
     private List<String> reported() {

@@ -1,9 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.grpc;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
 import io.raftmq.broker.gateway.grpc.codec.ProtoTimes;
 import io.raftmq.broker.gateway.grpc.proto.ClientType;
 import io.raftmq.broker.gateway.grpc.proto.Code;
@@ -229,7 +236,7 @@ class LiteProtocolTest {
                 .findFirst()
                 .orElseThrow();
         sync(LiteSubscriptionAction.PARTIAL_ADD, elsewhere);
-        try (RemotingProbe remoting = new RemotingProbe(gateway.node.rocketMq().brokerAddress(), "app");
+        try (RemotingProbe remoting = new RemotingProbe(rocketMqOf(gateway.node).brokerAddress(), "app");
                 RaftMqClient client = gateway.connect("app", GuardedGateway.PASSWORD);
                 var producer = client.producer()) {
             assertThat(remoting.ask(classic.of(10)).remark()).contains("must name one");
@@ -256,7 +263,7 @@ class LiteProtocolTest {
         gateway.createUser("operator", true, User.Grants.NONE);
         RemotingRequests tool = new RemotingRequests(name, name, name, 1);
         String config = "{'groupName':'" + name + "','attributes':{'+lite.sub.model':'Exclusive'}}";
-        try (RemotingProbe remoting = new RemotingProbe(gateway.node.rocketMq().brokerAddress(), "operator")) {
+        try (RemotingProbe remoting = new RemotingProbe(rocketMqOf(gateway.node).brokerAddress(), "operator")) {
             assertThat(remoting.ask(tool.of(200)
                                     .withBody(config.replace('\'', '"').getBytes(StandardCharsets.UTF_8)))
                             .code())
@@ -282,7 +289,7 @@ class LiteProtocolTest {
                         .config()
                         .attributes()
                         .isLite());
-        try (RemotingProbe remoting = new RemotingProbe(gateway.node.rocketMq().brokerAddress(), "app")) {
+        try (RemotingProbe remoting = new RemotingProbe(rocketMqOf(gateway.node).brokerAddress(), "app")) {
             assertThat(remoting.ask(classic.of(10, "properties", properties)).remark())
                     .contains("topic alter " + name + " --lite");
             assertThat(remoting.ask(classic.of(10)).code()).isZero();
@@ -302,7 +309,7 @@ class LiteProtocolTest {
         RemotingRequests classic = new RemotingRequests(early, early, early, 1);
         List<String> names = List.of("a", "b", "c", "d");
         gateway.createUser("creator", true, User.Grants.NONE);
-        try (RemotingProbe remoting = new RemotingProbe(gateway.node.rocketMq().brokerAddress(), "creator")) {
+        try (RemotingProbe remoting = new RemotingProbe(rocketMqOf(gateway.node).brokerAddress(), "creator")) {
             assertThat(remoting.ask(classic.of(10, "defaultTopicQueueNums", "4"))
                             .code())
                     .isZero();

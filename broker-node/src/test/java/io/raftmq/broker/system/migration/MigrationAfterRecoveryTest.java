@@ -1,7 +1,11 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.RecoverRun;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.tool.migrate.FakeRocketMq;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.store.GroupId;

@@ -1,7 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.Popped;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.RestClient;
 import io.raftmq.broker.gateway.grpc.proto.FilterExpression;
 import io.raftmq.broker.gateway.grpc.proto.FilterType;
 import io.raftmq.broker.replica.runtime.MirrorGroups;

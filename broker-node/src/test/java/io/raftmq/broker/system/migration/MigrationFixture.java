@@ -1,8 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.migration;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.replica.runtime.Audience;
 import io.raftmq.broker.replica.runtime.EarlyTrim;
@@ -144,11 +148,11 @@ abstract class MigrationFixture {
         return Objects.requireNonNull(gateway.node
                 .view()
                 .partitions()
-                .get(gateway.node.api().image().topic(topic).orElseThrow().group(0)));
+                .get(apiOf(gateway.node).image().topic(topic).orElseThrow().group(0)));
     }
 
     Audience audience(String topic) {
-        return Objects.requireNonNull(Audience.byTopic(gateway.node.api().image())
+        return Objects.requireNonNull(Audience.byTopic(apiOf(gateway.node).image())
                 .get(runtime(topic).id().topicUid()));
     }
 

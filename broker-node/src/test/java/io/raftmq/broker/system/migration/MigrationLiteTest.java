@@ -1,7 +1,10 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.LiteSubscriptionAction;
 import io.raftmq.broker.tool.migrate.FakeRocketMq;

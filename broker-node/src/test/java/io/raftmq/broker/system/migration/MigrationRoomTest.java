@@ -1,8 +1,9 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.client.SettingsChange;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;

@@ -1,8 +1,11 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.migration;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.tool.migrate.FakeRocketMq;
 import io.raftmq.broker.tool.migrate.FakeRocketMq.FakeQueue;
@@ -239,7 +242,7 @@ class MigrationTest extends MigrationFixture {
         client.admin().createTopic("own", 1, TopicSettings.defaults());
         send("own");
         Path secret = Files.writeString(dir.resolve("own-secret"), RemotingProbe.secretOf("admin"));
-        cli(ONCE + " --from " + gateway.node.rocketMq().brokerAddress() + " --access-key admin --secret-key-file "
+        cli(ONCE + " --from " + rocketMqOf(gateway.node).brokerAddress() + " --access-key admin --secret-key-file "
                         + secret)
                 .fails(2, "this RaftMQ cluster itself");
         assertThat(bodies("own", 0)).containsExactly("direct");

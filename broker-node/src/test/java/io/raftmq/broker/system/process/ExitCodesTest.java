@@ -1,7 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.Main;
+import io.raftmq.broker.fixture.Jvms;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,9 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.pkitesting.CertificateBuilder;
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestAuthority;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.Message;

@@ -1,7 +1,10 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.Main;
+import io.raftmq.broker.fixture.Jvms;
+import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.client.cli.RaftMqCli;
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -1,5 +1,6 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.process;
 
+import io.raftmq.broker.fixture.Nodes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

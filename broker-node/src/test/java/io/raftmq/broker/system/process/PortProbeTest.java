@@ -1,8 +1,10 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.process;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.tool.recovery.RemoteSurvivor;
 import io.raftmq.client.ops.PortProbe;
 import io.raftmq.meta.model.Node;
@@ -33,7 +35,7 @@ class PortProbeTest {
     void aLiveNodeAnswersOnBothPorts(@TempDir Path dir) throws Exception {
         assumeTrue(Simulation.isActive());
         try (TestCluster cluster = new TestCluster(dir, 1, Map.of())) {
-            Node node = cluster.node(1).api().image().node(1).orElseThrow();
+            Node node = apiOf(cluster.node(1)).image().node(1).orElseThrow();
             assertThat(List.of(node.client(), node.raft())).allMatch(RemoteSurvivor::answers);
         }
     }

@@ -1,8 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.client.MessageQuery;
 import io.raftmq.client.MessageView;

@@ -1,9 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.LogDamage;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.ErrorCode;

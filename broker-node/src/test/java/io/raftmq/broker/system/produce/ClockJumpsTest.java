@@ -1,8 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.produce;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.QueueReader;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.TierCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
 import io.raftmq.client.Diagnosis;
@@ -132,7 +140,7 @@ class ClockJumpsTest {
         try (TestCluster cluster =
                         new TestCluster(dir, 1, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0"));
                 RemotingProbe probe =
-                        new RemotingProbe(cluster.node(1).rocketMq().brokerAddress(), null)) {
+                        new RemotingProbe(rocketMqOf(cluster.node(1)).brokerAddress(), null)) {
             long uid = cluster.createTopic("orders", 1);
             cluster.produce(uid, 0);
             cluster.host(1).shiftClock(Duration.ofHours(8));

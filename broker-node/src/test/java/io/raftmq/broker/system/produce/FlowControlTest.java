@@ -1,8 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.produce;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SharedCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.ConsumeResult;
@@ -109,7 +114,7 @@ class FlowControlTest {
         client.admin().setQuota(new Quota(Quota.Kind.TOPIC, topic, 0, 1, 0, 0));
         Nodes.await(
                 "the follower has the quota and its replica",
-                () -> !follower.api().image().quotas().isEmpty()
+                () -> !apiOf(follower).image().quotas().isEmpty()
                         && follower.view().partitions().get(new GroupId(uid, 0)) != null);
 
         ProduceRequest request = ProduceRequest.newBuilder().setTopicUid(uid).build();
@@ -224,7 +229,7 @@ class FlowControlTest {
             BrokerNode node = cluster.node(id);
             Nodes.await(
                     "node " + id + " has the quota",
-                    () -> node.api().image().quotas().size() == quotas);
+                    () -> apiOf(node).image().quotas().size() == quotas);
         }
     }
 

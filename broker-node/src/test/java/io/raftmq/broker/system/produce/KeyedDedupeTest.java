@@ -1,8 +1,10 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.QueueReader;
+import io.raftmq.broker.fixture.SharedCluster;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageId;

@@ -1,8 +1,11 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SingleNode;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.BatchHeader;
 import io.raftmq.client.wire.ErrorCode;

@@ -1,8 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.QueueReader;
+import io.raftmq.broker.fixture.SharedCluster;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.Admin;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.Message;

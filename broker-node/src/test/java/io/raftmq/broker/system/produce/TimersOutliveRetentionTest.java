@@ -1,7 +1,10 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.QueueReader;
+import io.raftmq.broker.fixture.SingleNode;
 import io.raftmq.client.Admin;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageView;

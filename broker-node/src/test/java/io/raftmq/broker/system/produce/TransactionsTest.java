@@ -1,9 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.produce;
 
+import static io.raftmq.broker.NodeInternals.servicesOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.QueueReader;
+import io.raftmq.broker.fixture.SharedCluster;
 import io.raftmq.broker.gateway.common.DueChecks;
 import io.raftmq.broker.gateway.common.GatewayPeers;
 import io.raftmq.broker.gateway.common.GatewayServices;
@@ -95,7 +99,7 @@ class TransactionsTest {
                 TransactionProducer producer = leaving.transactionProducer(options, NOBODY_KNOWS)) {
             producer.begin(List.of(message("due", 1)));
         }
-        GatewayServices node = cluster.node(1).services();
+        GatewayServices node = servicesOf(cluster.node(1));
         int noNode = -1; // so that it asks every node over the network
         DueChecks checks = new DueChecks(noNode, new GatewayPeers(node.links(), node.api()::image), node.api()::image);
 

@@ -1,10 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SharedCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.partition.TestBatches;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;

@@ -1,10 +1,20 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.api.InflatedBodies;
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
@@ -78,7 +88,7 @@ class AttributesTest {
                         "true"));
         client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort());
         admin = client.admin();
-        Nodes.await("feature level 4", () -> cluster.node(1).api().image().featureLevel() >= 4);
+        Nodes.await("feature level 4", () -> apiOf(cluster.node(1)).image().featureLevel() >= 4);
     }
 
     @AfterAll
@@ -101,7 +111,7 @@ class AttributesTest {
                 name,
                 admin.createTopic(name, partitions, TopicSettings.defaults().withReplicationFactor(1))
                         .uid());
-        probe = new RemotingProbe(cluster.node(1).rocketMq().brokerAddress(), null);
+        probe = new RemotingProbe(rocketMqOf(cluster.node(1)).brokerAddress(), null);
         spread();
     }
 
@@ -417,10 +427,10 @@ class AttributesTest {
     void theGoClientDeletesATopicThroughEitherBroker() throws Exception {
         create("deleted-by-go", 1);
         probe.close();
-        probe = new RemotingProbe(cluster.node(1).rocketMq().nameServerAddress(), null);
+        probe = new RemotingProbe(rocketMqOf(cluster.node(1)).nameServerAddress(), null);
         ok(new Command(215, false, "GO", 317, 0, 0, null, Map.of("topic", name), new byte[0]));
         spread();
-        assertThat(cluster.node(1).api().image().topic(name)).isEmpty();
+        assertThat(apiOf(cluster.node(1)).image().topic(name)).isEmpty();
     }
 
     private Command compressed(byte[] body) {
@@ -443,7 +453,8 @@ class AttributesTest {
                             .failed())
                     .isFalse();
         }
-        try (RemotingProbe second = new RemotingProbe(cluster.node(1).rocketMq().nameServerAddress(), null)) {
+        try (RemotingProbe second =
+                new RemotingProbe(rocketMqOf(cluster.node(1)).nameServerAddress(), null)) {
             assertThat(second.askAll(List.of(request(215, ""), request(207, "cleanOffset=true"))))
                     .extracting(Command::code)
                     .containsOnly(0);

@@ -1,8 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.ClassicMember;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.RestClient;
+import io.raftmq.broker.fixture.SingleNode;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.Admin;
@@ -69,7 +76,7 @@ class ClassicDeadLettersTest {
                 1,
                 dir,
                 Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0", "rocketmq.drain-time", "0s")));
-        Nodes.await("the feature level", () -> single.node.api().image().featureLevel() == FeatureLevel.SUPPORTED);
+        Nodes.await("the feature level", () -> apiOf(single.node).image().featureLevel() == FeatureLevel.SUPPORTED);
         orders = Orders.at(single.node);
         admin = orders.client().admin();
     }

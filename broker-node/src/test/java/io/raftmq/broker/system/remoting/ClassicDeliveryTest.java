@@ -1,8 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.ClassicMember;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.ClientOptions;
@@ -288,8 +293,7 @@ class ClassicDeliveryTest {
         connect(1, "b", "polling", "other").join();
         Nodes.await(
                 "the next report identifies the topic that came after the subscription",
-                () -> cluster.node(1)
-                                .api()
+                () -> apiOf(cluster.node(1))
                                 .image()
                                 .group("polling")
                                 .orElseThrow()
@@ -428,7 +432,7 @@ class ClassicDeliveryTest {
         send(registered(a, "turns"), 310, retries, "RETRY_TOPIC\u0001other");
         Nodes.await(
                 "the topic is known",
-                () -> cluster.node(1).api().image().topic(retries).isPresent());
+                () -> apiOf(cluster.node(1)).image().topic(retries).isPresent());
 
         Nodes.await("the first member waits", () -> {
             Command waiting = a.pull(0);
@@ -444,8 +448,7 @@ class ClassicDeliveryTest {
         send(a, 310, retries, "RETRY_TOPIC\u0001other");
         Nodes.await(
                 "both topics are registered",
-                () -> cluster.node(1)
-                        .api()
+                () -> apiOf(cluster.node(1))
                         .image()
                         .group("turns")
                         .filter(group -> group.sets().topics().contains("other"))
@@ -559,7 +562,7 @@ class ClassicDeliveryTest {
         for (int node = 1; node <= 3; node++) {
             BrokerNode each = cluster.node(node);
             Nodes.await(
-                    "the topic is known", () -> each.api().image().topic(uid).isPresent());
+                    "the topic is known", () -> apiOf(each).image().topic(uid).isPresent());
         }
         try (Producer producer = client.producer()) {
             for (int i = 0; i < messages; i++) {

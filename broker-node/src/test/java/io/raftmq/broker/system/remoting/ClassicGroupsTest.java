@@ -1,8 +1,14 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.servicesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.fixture.ClassicMember;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.replica.runtime.LeaderContext;
@@ -204,7 +210,7 @@ class ClassicGroupsTest {
 
             defer(member, "deferring", 3);
             var query = FetchOffsetRequest.newBuilder().setGroup("deferring").setTopicUid(uid);
-            var services = cluster.node(1).services();
+            var services = servicesOf(cluster.node(1));
             assertThat(services.callAsNode(services.loops().next(), Request.of(ApiKey.FETCH_OFFSET, query.build()))
                             .get()
                             .header()
@@ -349,7 +355,7 @@ class ClassicGroupsTest {
                 .uid();
         List<Integer> replicas = cluster.partition(pair).getReplicasList();
         BrokerNode staying = cluster.node(replicas.get(0));
-        Nodes.await("the topic", () -> staying.api().image().topic(pair).isPresent());
+        Nodes.await("the topic", () -> apiOf(staying).image().topic(pair).isPresent());
         try (ClassicMember owner = new ClassicMember(staying, "owner", "renewing", "pair").join()) {
             assertThat(owner.lock("raftmq")).isTrue();
             cluster.stop(replicas.get(1));

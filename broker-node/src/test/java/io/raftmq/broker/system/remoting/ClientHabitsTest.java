@@ -1,8 +1,14 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
 import io.raftmq.broker.gateway.grpc.proto.Address;
 import io.raftmq.broker.gateway.grpc.proto.AddressScheme;
 import io.raftmq.broker.gateway.grpc.proto.ClientType;

@@ -1,7 +1,10 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.ClassicMember;
+import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.RaftMqClient;

@@ -1,7 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.SingleNode;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.GroupLedger;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
@@ -36,7 +41,7 @@ class FilteredLedgerTest {
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
         single = SingleNode.start(Nodes.config(1, dir, Map.of()));
-        Nodes.await("the feature level", () -> single.node.api().image().featureLevel() == FeatureLevel.SUPPORTED);
+        Nodes.await("the feature level", () -> apiOf(single.node).image().featureLevel() == FeatureLevel.SUPPORTED);
         orders = Orders.at(single.node);
     }
 

@@ -1,9 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Popped;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.Filter;
@@ -105,8 +111,8 @@ class GatewayAccessTest {
                             .isEqualTo(NO_PERMISSION);
                 }
                 for (String port : List.of(
-                        gateway.node.rocketMq().nameServerAddress(),
-                        gateway.node.rocketMq().brokerAddress())) {
+                        rocketMqOf(gateway.node).nameServerAddress(),
+                        rocketMqOf(gateway.node).brokerAddress())) {
                     try (RemotingProbe anonymous = new RemotingProbe(port, null)) {
                         assertThat(anonymous.ask(request).code())
                                 .as("code %d", code)

@@ -1,5 +1,6 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +9,10 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
@@ -222,7 +227,7 @@ class GatewayBadInputTest {
 
     @Test
     void anUnreadableFrameClosesItsConnection() throws Exception {
-        long malformed = gateway.node.rocketMq().counters().malformed().sum();
+        long malformed = rocketMqOf(gateway.node).counters().malformed().sum();
         List<String> frames = List.of(
                 "474554202f20485454502f312e310d0a",
                 "ffffffff00000000",
@@ -236,7 +241,7 @@ class GatewayBadInputTest {
                 probe.awaitClose();
             }
         }
-        assertThat(gateway.node.rocketMq().counters().malformed().sum())
+        assertThat(rocketMqOf(gateway.node).counters().malformed().sum())
                 .isGreaterThanOrEqualTo(malformed + frames.size());
     }
 
@@ -278,7 +283,7 @@ class GatewayBadInputTest {
         byte[] body = new byte[500_000];
         new Random(1).nextBytes(body);
         assertThat(admin.ask(big.of(310).withBody(body)).code()).isZero();
-        var refused = gateway.node.rocketMq().counters().refused();
+        var refused = rocketMqOf(gateway.node).counters().refused();
         long before = refused.sum();
         try (RemotingProbe deaf = gateway.loggedIn("admin")) {
             ByteArrayOutputStream pulls = new ByteArrayOutputStream();
@@ -325,7 +330,7 @@ class GatewayBadInputTest {
         }
         Nodes.await(
                 "the slots are free",
-                () -> gateway.node.rocketMq().counters().connections().get() <= 2);
+                () -> rocketMqOf(gateway.node).counters().connections().get() <= 2);
     }
 
     /** Last, since the node allows ten seconds from the start of this class. */
@@ -335,7 +340,7 @@ class GatewayBadInputTest {
         silent.awaitClose();
         Nodes.await(
                 "only the administrator is connected",
-                () -> gateway.node.rocketMq().counters().connections().get() == 1);
+                () -> rocketMqOf(gateway.node).counters().connections().get() == 1);
     }
 
     @Test

@@ -1,8 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.SendMessageRequest;
 import io.raftmq.broker.gateway.grpc.proto.SendMessageResponse;
@@ -51,7 +59,7 @@ class GatewayElectionsTest {
         Nodes.await(
                 "the end of the first election",
                 () -> cluster.running().stream()
-                        .allMatch(node -> node.api()
+                        .allMatch(node -> apiOf(node)
                                         .image()
                                         .partition(new GroupId(uid, 0))
                                         .orElseThrow()
@@ -203,7 +211,7 @@ class GatewayElectionsTest {
             hosts.forEach(Host::heal);
 
             assertThat(code).isEqualTo(Code.MESSAGE_NOT_FOUND);
-            assertThat(cluster.node(1).api().leaderOf(uid, 1)).isNegative();
+            assertThat(apiOf(cluster.node(1)).leaderOf(uid, 1)).isNegative();
             assertThat(grpc.code("SendMessage", PLAIN)).isEqualTo(Code.OK);
             assertThat(grpc.receive(GRPC.receive())).hasSize(1);
         }
@@ -214,7 +222,7 @@ class GatewayElectionsTest {
     }
 
     private RemotingProbe classic(int node) throws Exception {
-        return new RemotingProbe(cluster.node(node).rocketMq().brokerAddress(), null);
+        return new RemotingProbe(rocketMqOf(cluster.node(node)).brokerAddress(), null);
     }
 
     private Command classicSend() {

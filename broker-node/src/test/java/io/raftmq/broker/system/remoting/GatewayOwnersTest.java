@@ -1,7 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.ClientOptions;
@@ -84,9 +89,9 @@ class GatewayOwnersTest {
                                 RemotingProbe.secretOf(user).toCharArray());
             }
             try (RemotingProbe alice =
-                            new RemotingProbe(cluster.node(2).rocketMq().brokerAddress(), "alice");
+                            new RemotingProbe(rocketMqOf(cluster.node(2)).brokerAddress(), "alice");
                     RemotingProbe bob =
-                            new RemotingProbe(cluster.node(1).rocketMq().brokerAddress(), "bob")) {
+                            new RemotingProbe(rocketMqOf(cluster.node(1)).brokerAddress(), "bob")) {
                 String ids = "REPLY_TO_CLIENT\u0001host@DEFAULT\u0002CORRELATION_ID\u0001c1";
                 Command reply = Command.request(
                                 325,

@@ -1,8 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
@@ -106,6 +110,6 @@ class MemberListsTest {
     }
 
     private static RemotingProbe connect(int node) throws Exception {
-        return new RemotingProbe(cluster.node(node).rocketMq().brokerAddress(), null);
+        return new RemotingProbe(rocketMqOf(cluster.node(node)).brokerAddress(), null);
     }
 }

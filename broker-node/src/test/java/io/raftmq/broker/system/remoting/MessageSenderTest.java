@@ -1,14 +1,20 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.liveSettingsOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
+import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.api.BrokerApi;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.api.Request;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.MessageSender;
@@ -88,13 +94,13 @@ class MessageSenderTest {
     void createTopic(TestInfo test) throws Exception {
         String name = test.getTestMethod().orElseThrow().getName();
         BrokerNode node = cluster.node(1);
-        beforeTopic = node.api().image();
+        beforeTopic = apiOf(node).image();
         cluster.awaitPreferredLeader(cluster.createTopic(name, 1));
-        topic = node.api().image().topic(name).orElseThrow();
+        topic = apiOf(node).image().topic(name).orElseThrow();
         sender = new MessageSender(new GatewayServices(
                 node.view().config(),
-                node.settings(),
-                withFaults(node.api()),
+                liveSettingsOf(node),
+                withFaults(apiOf(node)),
                 node.view().access(),
                 node.view().server(),
                 null,
@@ -134,7 +140,7 @@ class MessageSenderTest {
     @Test
     void aSendDoesNotWaitForAnotherTopic() throws Exception {
         cluster.awaitPreferredLeader(cluster.createTopic("other", 1));
-        Topic other = cluster.node(1).api().image().topic("other").orElseThrow();
+        Topic other = apiOf(cluster.node(1)).image().topic("other").orElseThrow();
         Send toOther = new Send(other, 0, List.of(plain("other")), null, null, "");
         CompletableFuture.allOf(send(plain("first")), sender.send(toOther)).join();
         int before = batches.get();
@@ -158,7 +164,7 @@ class MessageSenderTest {
         staleImage = null;
         Nodes.await(
                 "the leader's report",
-                () -> cluster.node(1).api().image().partitionsOf(topic).get(0).term() > 0);
+                () -> apiOf(cluster.node(1)).image().partitionsOf(topic).get(0).term() > 0);
         assertThat(outlastsElection(2_500)).isFalse();
     }
 
@@ -269,7 +275,7 @@ class MessageSenderTest {
         Nodes.await(
                 "the feature level",
                 () -> IntStream.rangeClosed(1, 3)
-                        .allMatch(id -> cluster.node(id).api().image().featureLevel() >= FeatureLevel.RETRY_KEYS));
+                        .allMatch(id -> apiOf(cluster.node(id)).image().featureLevel() >= FeatureLevel.RETRY_KEYS));
         sendOnce("0").join();
         CompletableFuture<Object> release = holdNextBatch();
         List<Long> numbers = List.of(1L, 2L, 3L, 0L, 4L, 5L, 5L, 6L, 7L, 8L, 9L);

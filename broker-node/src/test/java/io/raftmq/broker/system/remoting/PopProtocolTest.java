@@ -1,7 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.ClassicMember;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Popped;
+import io.raftmq.broker.fixture.SharedCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.DeadLetterFilter;
@@ -58,7 +63,7 @@ class PopProtocolTest {
 
     @BeforeAll
     static void start() throws Exception {
-        Nodes.await("the feature level", () -> cluster.node(1).api().image().featureLevel() >= FeatureLevel.POP);
+        Nodes.await("the feature level", () -> apiOf(cluster.node(1)).image().featureLevel() >= FeatureLevel.POP);
         client = cluster.client();
         producer = client.producer();
     }
@@ -235,7 +240,7 @@ class PopProtocolTest {
         next(member);
         Nodes.await(
                 "the limit",
-                () -> cluster.node(1).api().image().settingsOf(name).maxAttempts() == 41);
+                () -> apiOf(cluster.node(1)).image().settingsOf(name).maxAttempts() == 41);
     }
 
     /** The client reads a padded asterisk as a tag, and would ack every message. */
@@ -314,8 +319,9 @@ class PopProtocolTest {
         ClassicMember member = connect(name);
         member.runningInfo = "{'properties':{'clientRebalance':'true'}}";
         heartbeat(member, "*");
-        Nodes.await("the group", () -> cluster.node(1).api().image().group(name).isPresent());
-        assertThat(cluster.node(1).api().image().group(name).orElseThrow())
+        Nodes.await(
+                "the group", () -> apiOf(cluster.node(1)).image().group(name).isPresent());
+        assertThat(apiOf(cluster.node(1)).image().group(name).orElseThrow())
                 .matches(group -> group.classic() && !group.takenOver());
     }
 

@@ -1,9 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftmq.broker.api.BrokerApi;
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.common.Availability;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.MessageType;
@@ -60,7 +66,8 @@ class RetriedSendsTest {
                         "rocketmq.drain-time",
                         "0s"));
         client = RaftMqClient.connect("127.0.0.1:" + cluster.node(1).clientPort());
-        Nodes.await("the feature level", () -> cluster.node(1).api().image().featureLevel() >= FeatureLevel.RETRY_KEYS);
+        Nodes.await(
+                "the feature level", () -> apiOf(cluster.node(1)).image().featureLevel() >= FeatureLevel.RETRY_KEYS);
         client.admin().createTopic("plain", 4, TopicSettings.defaults());
         client.admin().createTopic("once", 4, TopicSettings.defaults().withDedupeRetries(true));
         client.admin().createTopic("growing", 2, TopicSettings.defaults().withReplicationFactor(1));
@@ -297,7 +304,7 @@ class RetriedSendsTest {
 
     private static void awaitPartitions(String name, int count) throws Exception {
         for (int id = 1; id <= 2; id++) {
-            BrokerApi api = cluster.node(id).api();
+            BrokerApi api = apiOf(cluster.node(id));
             Nodes.await(
                     "the partitions of " + name,
                     () -> api.image()
@@ -316,8 +323,7 @@ class RetriedSendsTest {
         try (PullConsumer consumer = client.pullConsumer(PullConsumerOptions.defaults())) {
             return IntStream.range(
                             0,
-                            cluster.node(1)
-                                    .api()
+                            apiOf(cluster.node(1))
                                     .image()
                                     .topic(topic)
                                     .orElseThrow()

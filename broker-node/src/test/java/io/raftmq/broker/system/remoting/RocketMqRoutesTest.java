@@ -1,10 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.broker.fixture.ClassicMember;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.CommandCodec;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
@@ -114,7 +120,7 @@ class RocketMqRoutesTest {
 
     private ClassicMember settledMember(int node) throws Exception {
         Nodes.await(
-                "the feature level", () -> cluster.node(node).api().image().featureLevel() >= FeatureLevel.INTEGRITY);
+                "the feature level", () -> apiOf(cluster.node(node)).image().featureLevel() >= FeatureLevel.INTEGRITY);
         ClassicMember member = new ClassicMember(cluster.node(node), "client" + node, "g" + node, "%RETRY%g" + node);
         member.runningInfo = """
                 {'mqTable':{{'topic':'orders'}:{},{'topic':'%%RETRY%%g%d'}:{}},

@@ -1,10 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
@@ -32,7 +37,7 @@ class RocketMqToolsTest {
         gateway = new GuardedGateway(dir, List.of(GuardedGateway.KEY), Map.of());
         gateway.createUser("admin", true, User.Grants.NONE);
         client = gateway.loggedIn("admin");
-        tool = vip(gateway.node.rocketMq().brokerAddress());
+        tool = vip(rocketMqOf(gateway.node).brokerAddress());
         json(Command.request(106, Map.of()));
     }
 
@@ -91,7 +96,7 @@ class RocketMqToolsTest {
         assertThat(sum("BROKER_PUT_NUMS", "DefaultCluster")).isPositive();
         assertThat(json(requests.of(328)).at("/data/counted").findValuesAsText("clientId"))
                 .containsExactly("host@counted");
-        try (RemotingProbe second = vip(gateway.node.rocketMq().nameServerAddress())) {
+        try (RemotingProbe second = vip(rocketMqOf(gateway.node).nameServerAddress())) {
             assertThat(new String(second.ask(requests.of(328)).body(), UTF_8)).isEqualTo("{\"data\":{}}");
         }
     }

@@ -1,9 +1,14 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.simulation.Simulation;
 import java.nio.file.Path;
@@ -31,9 +36,9 @@ class RouteAfterChangeTest {
             int leader = cluster.metaLeader();
             int slow = leader % 3 + 1;
             try (RemotingProbe broker =
-                            new RemotingProbe(cluster.node(leader).rocketMq().brokerAddress(), null);
+                            new RemotingProbe(rocketMqOf(cluster.node(leader)).brokerAddress(), null);
                     RemotingProbe nameServer =
-                            new RemotingProbe(cluster.node(slow).rocketMq().nameServerAddress(), null)) {
+                            new RemotingProbe(rocketMqOf(cluster.node(slow)).nameServerAddress(), null)) {
                 cluster.host(slow).slowFsync(Duration.ofMillis(100));
 
                 assertThat(broker.ask(requests.of(UPDATE_TOPIC, "perm", "4")).code())

@@ -1,10 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.remoting;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.SharedCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
@@ -56,11 +62,12 @@ class SecondBrokerTest {
 
     @BeforeEach
     void createTopicWithOneMessage() throws Exception {
-        Nodes.await("the feature level", () -> cluster.node(1).api().image().featureLevel() >= FeatureLevel.ATTRIBUTES);
+        Nodes.await(
+                "the feature level", () -> apiOf(cluster.node(1)).image().featureLevel() >= FeatureLevel.ATTRIBUTES);
         name = cluster.name("orders");
         requests = new RemotingRequests(name, name, "host@" + name, cluster.createTopic(name, 2));
-        first = new RemotingProbe(cluster.node(1).rocketMq().brokerAddress(), null);
-        second = new RemotingProbe(cluster.node(2).rocketMq().nameServerAddress(), null);
+        first = new RemotingProbe(rocketMqOf(cluster.node(1)).brokerAddress(), null);
+        second = new RemotingProbe(rocketMqOf(cluster.node(2)).nameServerAddress(), null);
         ok(second, requests.of(106));
         ok(first, requests.of(202));
         ok(first, requests.of(310));
@@ -83,7 +90,7 @@ class SecondBrokerTest {
         List<Object> before = state();
 
         SoftAssertions all = new SoftAssertions();
-        for (int code : cluster.node(2).rocketMq().codes()) {
+        for (int code : rocketMqOf(cluster.node(2)).codes()) {
             if (!DATA_REQUESTS.contains(code) && !CLUSTER_REQUESTS.contains(code)) {
                 all.assertThat(text(second.ask(requests.of(code).withFields(withoutClient(code)))))
                         .as("code %d", code)
@@ -214,7 +221,7 @@ class SecondBrokerTest {
     /** The request also brings node 1's metadata up to date. */
     private List<Object> state() throws Exception {
         String offsets = text(ok(first, requests.of(202))).replaceAll("\"topicPutTps.*", "");
-        MetadataImage image = cluster.node(1).api().image();
+        MetadataImage image = apiOf(cluster.node(1)).image();
         Topic topic = image.topic(name).orElseThrow();
         return List.of(offsets, topic.partitions(), topic.config(), image.settingsOf(name));
     }

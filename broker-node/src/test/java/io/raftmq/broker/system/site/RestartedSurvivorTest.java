@@ -1,4 +1,4 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.cluster.identity.DataDirectory;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;

@@ -1,8 +1,19 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.site;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.ClassicMember;
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.SiteCluster;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.grpc.proto.Endpoints;
 import io.raftmq.broker.gateway.grpc.proto.QueryAssignmentRequest;
 import io.raftmq.broker.gateway.grpc.proto.QueryAssignmentResponse;
@@ -31,7 +42,7 @@ class SiteClientsTest {
             BrokerNode active = cluster.node(1);
             BrokerNode standby = cluster.node(2);
             Set<String> addresses = Set.of(
-                    active.rocketMq().brokerAddress(), active.rocketMqAddress().orElseThrow());
+                    rocketMqOf(active).brokerAddress(), active.rocketMqAddress().orElseThrow());
             for (BrokerNode asked : List.of(active, standby)) {
                 Nodes.await("a route to the active node", () -> routed(asked).equals(addresses));
                 Nodes.await(
@@ -39,7 +50,7 @@ class SiteClientsTest {
                         () -> assigned(asked, cluster).equals(Set.of(grpcPort(active))));
             }
 
-            try (RemotingProbe producer = new RemotingProbe(standby.rocketMq().brokerAddress(), null);
+            try (RemotingProbe producer = new RemotingProbe(rocketMqOf(standby).brokerAddress(), null);
                     ClassicMember member = new ClassicMember(standby, "far", "billing", "orders").join()) {
                 Command send = new RemotingRequests("orders", "billing", "near", uid).of(SEND);
                 Nodes.await("a forwarded send", () -> producer.ask(send).code() == 0);
@@ -47,7 +58,7 @@ class SiteClientsTest {
                 assertThat(member.lock("raftmq")).isTrue();
                 Nodes.await(
                         "the group's registration",
-                        () -> active.api().image().group("billing").isPresent());
+                        () -> apiOf(active).image().group("billing").isPresent());
             }
 
             sites.stopSite(SiteCluster.A);

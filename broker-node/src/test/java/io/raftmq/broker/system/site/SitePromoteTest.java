@@ -1,10 +1,17 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.site;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.NodeInternals;
 import io.raftmq.broker.admin.NodeView;
 import io.raftmq.broker.cluster.identity.PrivateFiles;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SiteCluster;
+import io.raftmq.broker.fixture.TestAuthority;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.tool.recovery.RecoveryFiles;
 import io.raftmq.client.cli.RaftMqCli;
 import java.io.ByteArrayOutputStream;
@@ -102,7 +109,7 @@ final class SitePromoteTest {
     private void excludesASecondOperator(BrokerNode three) throws Exception {
         CompletableFuture<Void> reached = new CompletableFuture<>();
         CompletableFuture<Void> proceed = new CompletableFuture<>();
-        three.beforeRecoveryWrite(() -> {
+        NodeInternals.beforeRecoveryWrite(three, () -> {
             reached.complete(null);
             proceed.join();
             throw new IllegalStateException("injected failure");
@@ -128,7 +135,7 @@ final class SitePromoteTest {
     }
 
     private void failsAfterTheCoordinatorHasFinished(BrokerNode three) {
-        three.beforeRecoveryWrite(() -> {
+        NodeInternals.beforeRecoveryWrite(three, () -> {
             if (files(3).isStarted()) {
                 throw new IllegalStateException("injected failure");
             }
@@ -152,7 +159,7 @@ final class SitePromoteTest {
     private void servesAndCanBeRepeated() throws Exception {
         Nodes.await(
                 "node 2 knows",
-                () -> cluster.node(2).api().image().sites().active().equals("b"));
+                () -> apiOf(cluster.node(2)).image().sites().active().equals("b"));
         NodeView before = cluster.node(2).view();
         assertThat(run(0, PROMOTE + " --json", 2)).contains("\"state\":\"done\"", "\"lostNodes\":[1,4]");
         assertThat(cluster.node(2).view()).as("not restarted").isSameAs(before);

@@ -1,9 +1,18 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.site;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.NodeInternals;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.RecoverRun;
+import io.raftmq.broker.fixture.SiteCluster;
+import io.raftmq.broker.fixture.StoredEntry;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.tool.dump.DumpCommand;
@@ -72,7 +81,7 @@ final class SiteRecoveryTest {
                 assertThat(checker.stats().asked()).isPositive();
             }
             awaitApplied(sites, 1);
-            assertThat(cluster.node(1).api().image().sites().standby()).isEqualTo("a");
+            assertThat(apiOf(cluster.node(1)).image().sites().standby()).isEqualTo("a");
             Orders.command(cluster.node(2), 0, "site switch a --yes");
             assertContinuesAt(1, "orders", 6);
             awaitApplied(sites, 2);
@@ -188,8 +197,7 @@ final class SiteRecoveryTest {
             cluster.startTogether(3, 4);
             Nodes.await(
                     "only node 3 votes",
-                    () -> cluster.node(3)
-                                    .api()
+                    () -> apiOf(cluster.node(3))
                                     .image()
                                     .partition(new GroupId(uid, 0))
                                     .filter(partition -> nodes(partition.replicas())
@@ -290,7 +298,9 @@ final class SiteRecoveryTest {
                 stopped::complete)) {
             old.start();
             Nodes.await("the old node stops", stopped::isDone);
-            assertThat(old.isFenced()).as("it stops without a drain").isTrue();
+            assertThat(NodeInternals.isFenced(old))
+                    .as("it stops without a drain")
+                    .isTrue();
         }
         assertThat(stopped.join()).contains("is fenced");
     }
@@ -363,7 +373,11 @@ final class SiteRecoveryTest {
     }
 
     private GroupId id(String topic) {
-        return cluster.running().get(0).api().image().topic(topic).orElseThrow().group(0);
+        return apiOf(cluster.running().get(0))
+                .image()
+                .topic(topic)
+                .orElseThrow()
+                .group(0);
     }
 
     private static List<Integer> nodes(List<Replica> replicas) {

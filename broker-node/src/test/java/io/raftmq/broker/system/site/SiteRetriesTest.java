@@ -1,7 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.site;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.ClassicMember;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.RecoverRun;
+import io.raftmq.broker.fixture.SiteCluster;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.client.wire.ids.OffsetId;
@@ -85,7 +93,7 @@ class SiteRetriesTest {
                 orders.send("orders", 0, 4);
             }
             sites.awaitCopied();
-            MetadataImage image = first.api().image();
+            MetadataImage image = apiOf(first).image();
             try (ClassicMember member = new ClassicMember(first, "one", "lost", "orders").join()) {
                 sendBack(
                         member,
@@ -116,18 +124,19 @@ class SiteRetriesTest {
     void aRecoveryWithoutSitesGoesBackToo(@TempDir Path dir) throws Exception {
         try (TestCluster cluster = new TestCluster(dir, 3, GATEWAY)) {
             BrokerNode first = cluster.node(1);
-            Nodes.await("the feature level", () -> first.api().image().featureLevel() == FeatureLevel.SUPPORTED);
+            Nodes.await("the feature level", () -> apiOf(first).image().featureLevel() == FeatureLevel.SUPPORTED);
             long uid = cluster.createTopic("orders", 1);
             Orders.command(first, 0, "topic create %RETRY%lost --partitions 1 --replicas 1");
             try (Orders orders = Orders.at(first)) {
                 orders.send("orders", 0, 4);
             }
             try (ClassicMember member = new ClassicMember(first, "one", "lost", "orders").join()) {
-                Nodes.await("the group", () -> first.api().image().group("lost").isPresent());
+                Nodes.await(
+                        "the group", () -> apiOf(first).image().group("lost").isPresent());
                 sendBack(member, "lost", OffsetId.of(uid, 0, 2, false), LATE_RETRY);
                 commitAll(member);
             }
-            MetadataImage image = first.api().image();
+            MetadataImage image = apiOf(first).image();
             int lost = image.partition(image.topic("%RETRY%lost").orElseThrow().group(0))
                     .orElseThrow()
                     .replicas()

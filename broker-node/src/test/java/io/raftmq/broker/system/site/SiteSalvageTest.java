@@ -1,9 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.site;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.RecoverRun;
+import io.raftmq.broker.fixture.SiteCluster;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.Admin;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageId;
@@ -122,7 +128,8 @@ final class SiteSalvageTest {
         sites.awaitCopied();
         cluster.stop(4);
         cluster.stop(3);
-        GroupId id = cluster.node(1).api().image().topic("tiered").orElseThrow().group(0);
+        GroupId id =
+                apiOf(cluster.node(1)).image().topic("tiered").orElseThrow().group(0);
         try (Orders orders = Orders.at(cluster.node(1));
                 Producer producer = orders.client().producer()) {
             ToLongFunction<String> send = body -> orders.client()
@@ -193,7 +200,7 @@ final class SiteSalvageTest {
             producer.send(message("deleted", "unwanted").build());
             producer.send(message("timed", "fired").delay(Duration.ofSeconds(3)).build());
             GroupId id =
-                    cluster.node(1).api().image().topic("orders").orElseThrow().group(0);
+                    apiOf(cluster.node(1)).image().topic("orders").orElseThrow().group(0);
             Nodes.await(
                     "node 3 has the orders",
                     () -> cluster.running().stream()
@@ -209,7 +216,7 @@ final class SiteSalvageTest {
             cluster.stop(3);
             Nodes.await(
                     "node 3 is dead",
-                    () -> !cluster.node(1).api().image().node(3).orElseThrow().alive());
+                    () -> !apiOf(cluster.node(1)).image().node(3).orElseThrow().alive());
             Nodes.await("the timers fire", () -> bodies("timed").size() == 2);
 
             producer.send(message("orders", "key again").dedupeKey("k").build());

@@ -1,8 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.site;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.SiteCluster;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.SiteRequest;
 import io.raftmq.client.wire.proto.SiteResponse;
@@ -26,13 +31,13 @@ final class SiteSwitchTest {
                 orders.create("orders", 3);
             }
             GroupId id =
-                    cluster.node(1).api().image().topic("orders").orElseThrow().group(0);
+                    apiOf(cluster.node(1)).image().topic("orders").orElseThrow().group(0);
             sites.awaitCopied();
             cluster.askUntilDecided(
                     ApiKey.SWITCH_SITE,
                     SiteRequest.newBuilder().setSite(SiteCluster.B).build());
             PeerAddress destination =
-                    cluster.node(1).api().image().node(2).orElseThrow().peer();
+                    apiOf(cluster.node(1)).image().node(2).orElseThrow().peer();
             while (!cluster.node(1)
                     .view()
                     .store()
@@ -76,7 +81,7 @@ final class SiteSwitchTest {
             Nodes.await(
                     "the switch has ended",
                     () -> sites.nodes().stream()
-                            .allMatch(node -> node.api().image().sites().equals(switched)));
+                            .allMatch(node -> apiOf(node).image().sites().equals(switched)));
             sites.awaitCopied();
             assertThat(cluster.partition(uid).getStandbyReplicasList()).containsExactly(1);
 

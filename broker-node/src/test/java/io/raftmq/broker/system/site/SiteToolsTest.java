@@ -1,9 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.site;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftmq.broker.fixture.GuardedGateway;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RestClient;
+import io.raftmq.broker.fixture.SiteCluster;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.User;
@@ -112,7 +118,7 @@ class SiteToolsTest {
         assertThat(ok("site switch b --yes")).contains("site b is active");
         Nodes.await(
                 "node 2 knows the roles",
-                () -> cluster.node(2).api().image().sites().equals(new Sites("b", "a", false)));
+                () -> apiOf(cluster.node(2)).image().sites().equals(new Sites("b", "a", false)));
     }
 
     private void withoutTheStandby() throws Exception {
@@ -131,7 +137,7 @@ class SiteToolsTest {
         Nodes.await("the console warns", () -> get("/").contains("Nodes of the standby site a do not respond"));
         Nodes.await(
                 "node 1 counts as down",
-                () -> !cluster.node(2).api().image().nodes().get(1).alive());
+                () -> !apiOf(cluster.node(2)).image().nodes().get(1).alive());
         assertThat(run("boss", "node scrub").out()).contains("node 2: ", "this standby node is down");
 
         Nodes.await(

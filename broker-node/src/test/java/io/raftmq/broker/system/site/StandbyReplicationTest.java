@@ -1,7 +1,10 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SiteCluster;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;

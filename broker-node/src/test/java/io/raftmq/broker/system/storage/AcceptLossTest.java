@@ -1,8 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.LogDamage;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.Message;

@@ -1,9 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.DamagedFiles;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.SingleNode;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.store.GroupId;
 import java.net.URI;

@@ -1,8 +1,19 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.storage;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.Acks;
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.RestClient;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.client.Admin;
 import io.raftmq.client.Diagnosis;
@@ -125,7 +136,7 @@ class DiskSpaceTest {
 
         RestClient http = new RestClient(full.httpPort());
         try (GrpcProbe grpc = new GrpcProbe(full, null);
-                RemotingProbe classic = new RemotingProbe(full.rocketMq().brokerAddress(), null)) {
+                RemotingProbe classic = new RemotingProbe(rocketMqOf(full).brokerAddress(), null)) {
             var byGrpc = new GrpcRequests("orders", "g").send(UnaryOperator.identity());
             var byClassic = new RemotingRequests("orders", "g", "c", uid).of(310);
             assertThat(grpc.code("SendMessage", byGrpc)).isEqualTo(Code.OK);
@@ -245,7 +256,7 @@ class DiskSpaceTest {
                 "all nodes know " + topic,
                 () -> IntStream.of(1, 2, 3)
                         .allMatch(
-                                id -> cluster.node(id).api().image().topic(uid).isPresent()));
+                                id -> apiOf(cluster.node(id)).image().topic(uid).isPresent()));
         admin.transferLeader(new TopicPartition(topic, 0), 1);
         Nodes.await("node 1 leads " + topic, () -> cluster.partition(uid).getLeader() == 1);
         return uid;

@@ -1,7 +1,10 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.wire.proto.PartitionInfo;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.commitlog.CommitLog;

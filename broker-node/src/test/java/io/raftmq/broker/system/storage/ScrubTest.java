@@ -1,10 +1,14 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.broker.fixture.DamagedFiles;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.cli.RaftMqCli;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.ProduceRequest;

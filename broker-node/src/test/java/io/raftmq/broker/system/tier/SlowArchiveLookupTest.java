@@ -1,9 +1,14 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.TierCluster;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.simulation.Simulation;
@@ -37,7 +42,7 @@ class SlowArchiveLookupTest {
         long uid = tier.createTopic("orders", 1);
         tier.cluster().awaitPreferredLeader(uid);
         BrokerNode follower = tier.cluster().node(tier.cluster().leaderOf(uid) % 3 + 1);
-        client = new RemotingProbe(follower.rocketMq().brokerAddress(), null);
+        client = new RemotingProbe(rocketMqOf(follower).brokerAddress(), null);
         requests = new RemotingRequests("orders", "shop", "shop@1", uid);
         assertThat(client.ask(requests.of(SEND)).code()).isEqualTo(ResponseCode.SUCCESS);
         tier.awaitArchived("orders");

@@ -1,7 +1,9 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.TierCluster;
 import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.client.objectstore.DirectoryStore;
 import java.nio.file.Path;

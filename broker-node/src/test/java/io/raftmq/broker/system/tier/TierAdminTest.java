@@ -1,8 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RestClient;
+import io.raftmq.broker.fixture.TierCluster;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.cli.RaftMqCli;

@@ -1,9 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.MessageLite;
+import io.raftmq.broker.fixture.BackupTool;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.TierCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.replica.archive.TierStore;
@@ -322,7 +328,7 @@ final class TierBackupTest {
         tool.send("orders", 0, body);
         sent.add(body);
         GroupId current =
-                tier.nodes().get(0).api().image().topic("orders").orElseThrow().group(0);
+                apiOf(tier.nodes().get(0)).image().topic("orders").orElseThrow().group(0);
         Nodes.await(
                 "the upload",
                 () -> tier.onLeader(current, machine -> machine.archive().archivedOffset() == sent.size()));

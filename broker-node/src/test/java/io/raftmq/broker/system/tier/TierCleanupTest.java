@@ -1,7 +1,12 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TierCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.Admin;
 import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.Message;
@@ -169,7 +174,7 @@ class TierCleanupTest {
         Path chunk = tier.objects("deleted").get(0);
         tier.failStore();
         admin.deleteTopic("deleted");
-        assertThat(node.api().image().deletedArchives()).containsEntry(uid, 1);
+        assertThat(apiOf(node).image().deletedArchives()).containsEntry(uid, 1);
 
         tier.restoreStore();
         Nodes.await("the object is gone", () -> Files.notExists(chunk));
@@ -182,7 +187,7 @@ class TierCleanupTest {
                         ApiKey.ARCHIVE_PURGED,
                         ArchivePurgedRequest.newBuilder().setTopicUid(uid).build())
                 .get();
-        assertThat(node.api().image().deletedArchives()).doesNotContainKey(uid);
+        assertThat(apiOf(node).image().deletedArchives()).doesNotContainKey(uid);
     }
 
     @Test

@@ -1,8 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.BackupTool;
+import io.raftmq.broker.fixture.ClassicMember;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.RestClient;
+import io.raftmq.broker.fixture.TierCluster;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
 import io.raftmq.client.FailureCode;
@@ -134,7 +142,7 @@ final class TierDamageTest {
         Files.delete(middle);
         RemotingRequests requests = new RemotingRequests("orders", "shop", "shop@1", id.topicUid());
         try (RemotingProbe client =
-                new RemotingProbe(tier.nodes().get(0).rocketMq().brokerAddress(), null)) {
+                new RemotingProbe(rocketMqOf(tier.nodes().get(0)).brokerAddress(), null)) {
             assertThat(client.ask(requests.of(QUERY_MESSAGE, "key", "customer")).body())
                     .asString(StandardCharsets.ISO_8859_1)
                     .contains(body(0), body(2), body(6), body(9));

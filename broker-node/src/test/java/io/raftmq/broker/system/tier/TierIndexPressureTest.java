@@ -1,9 +1,13 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.broker.admin.NodeView;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.TierCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;
 import io.raftmq.client.TopicSettings;

@@ -1,7 +1,9 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TierCluster;
 import io.raftmq.broker.replica.runtime.LocalTrim;
 import io.raftmq.client.Message;
 import io.raftmq.client.Producer;

@@ -1,8 +1,14 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
+import static io.raftmq.broker.NodeInternals.apiOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.TierCluster;
 import io.raftmq.client.Admin;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.objectstore.DirectoryStore;
@@ -110,9 +116,9 @@ final class TierOwnerTest {
 
     /** Waits for a stamp that is issued after this call. */
     private static void awaitRenewal(BrokerNode node) throws Exception {
-        long issued = node.api().image().cluster().tierClaim().latest().counter();
+        long issued = apiOf(node).image().cluster().tierClaim().latest().counter();
         Nodes.await(
-                "a new stamp", () -> node.api().image().cluster().tierClaim().confirmed() > issued + 1);
+                "a new stamp", () -> apiOf(node).image().cluster().tierClaim().confirmed() > issued + 1);
     }
 
     private static void awaitConflict(BrokerNode node, String cause) throws Exception {

@@ -1,9 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftmq.broker.fixture.LogDamage;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.TierCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.Admin;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.Filter;

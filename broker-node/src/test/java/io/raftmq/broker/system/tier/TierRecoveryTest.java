@@ -1,8 +1,15 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Orders;
+import io.raftmq.broker.fixture.RecoverRun;
+import io.raftmq.broker.fixture.StoredEntry;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.TierCluster;
 import io.raftmq.broker.tool.dump.DumpCommand;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.store.GroupId;

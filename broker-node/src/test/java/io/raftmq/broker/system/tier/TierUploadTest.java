@@ -1,7 +1,10 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.TierCluster;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.replica.archive.TierStore;

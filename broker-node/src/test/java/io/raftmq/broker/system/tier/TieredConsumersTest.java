@@ -1,7 +1,16 @@
-package io.raftmq.broker;
+package io.raftmq.broker.system.tier;
 
+import static io.raftmq.broker.NodeInternals.rocketMqOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.fixture.GrpcProbe;
+import io.raftmq.broker.fixture.GrpcRequests;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.Popped;
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.RemotingRequests;
+import io.raftmq.broker.fixture.RestClient;
+import io.raftmq.broker.fixture.TierCluster;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.ReceiveMessageResponse;
 import io.raftmq.broker.gateway.grpc.proto.Status;
@@ -69,7 +78,7 @@ class TieredConsumersTest {
     @BeforeEach
     void connect() throws Exception {
         uid = tier.createTopic(topic, 1);
-        remoting = new RemotingProbe(tier.nodes().get(0).rocketMq().brokerAddress(), null);
+        remoting = new RemotingProbe(rocketMqOf(tier.nodes().get(0)).brokerAddress(), null);
         grpc = new GrpcProbe(tier.nodes().get(0), null);
     }
 

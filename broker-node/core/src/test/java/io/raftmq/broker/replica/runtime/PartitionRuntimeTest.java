@@ -2,10 +2,10 @@ package io.raftmq.broker.replica.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.WireProbe;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.cluster.clock.Uptime;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;

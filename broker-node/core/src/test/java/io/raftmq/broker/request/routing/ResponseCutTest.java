@@ -3,8 +3,8 @@ package io.raftmq.broker.request.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
-import io.raftmq.broker.WireProbe;
 import io.raftmq.broker.api.Response;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.wire.proto.BatchRef;
 import io.raftmq.client.wire.proto.CheckTransactionsResponse;
 import io.raftmq.client.wire.proto.DeadLetterInfo;

@@ -2,10 +2,10 @@ package io.raftmq.broker.request.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.WireProbe;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.LoginPolicy;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.broker.request.Dispatcher;
