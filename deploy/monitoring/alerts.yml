@@ -221,7 +221,7 @@ groups:
           summary: A lite consumer went silent, and left messages without a subscriber
           description: >-
             They wait until another consumer subscribes, or retention ends. The log of {{ $labels.instance }} names the group,
-            the consumer and lite topics ("went silent"). See docs/reference/lite-groups.md.
+            the consumer and lite topics ("went silent"). See docs/reference/lite-topics.md.
 
       - alert: RaftmqClientsRefused
         expr: increase(raftmq_hidden_refusals_total{kind!~"quota|unavailable"}[2m]) > 0

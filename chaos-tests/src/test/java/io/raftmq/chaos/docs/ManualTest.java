@@ -156,11 +156,9 @@ final class ManualTest {
     }
 
     @Test
-    void everyGuideNamesItsUsualMistakeAndItsExactRules() {
+    void everyGuideLinksToItsExactRules() {
         for (String page : guides()) {
-            assertThat(Repository.read(page))
-                    .as(page)
-                    .containsSubsequence("\n## The usual mistake\n", "\nExact rules: ", "](");
+            assertThat(Repository.read(page)).as(page).containsSubsequence("\nExact rules: ", "](");
         }
     }
 

@@ -81,7 +81,7 @@ class LiteToolsTest {
 
     @Test
     void lagAndResetsFollowTheSubscriptions() throws Exception {
-        assertThat(Files.readString(Path.of("../docs/reference/lite-groups.md")))
+        assertThat(Files.readString(Path.of("../docs/reference/lite-topics.md")))
                 .contains("$ raftmq " + LOOK + "\n" + tool.run(0, LOOK));
         awaitLag(GROUP, 2);
         assertThat(admin().groupLedger(GROUP, List.of(), Duration.ofMinutes(1))

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Measures the table of stalls in docs/reference/rocketmq-failover.md. A client picks its nodes at random, so the worst of many counts. */
+/** The stalls that docs/reference/grpc.md describes. A client picks its nodes at random, so the worst of many counts. */
 @Isolated
 class OutageTest {
     private static final Duration SHORT = Duration.ofSeconds(12);
