@@ -13,12 +13,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** What the Markdown pages link to and name exists, and the guides stay short and current. */
+/** What the Markdown pages link to and name exists, each part of the manual stays short, and the guides stay current. */
 final class ManualTest {
     private static final int MAX_PAGE_BYTES = 20_000;
-    private static final int MAX_GUIDE_WORDS = 40_000;
 
     private static final String GENERATED =
             "docs/reference/(cli|configuration|errors|feature-levels|limits|metrics)\\.md";
@@ -35,6 +36,35 @@ final class ManualTest {
             "popInvisibleTime",
             "setStartDeliverTime",
             "nameSrv");
+
+    /** A page belongs to the first part that matches it. */
+    enum Part {
+        GENERATED_REFERENCE(21_000, GENERATED),
+        WRITTEN_REFERENCE(56_000, "docs/reference/.*"),
+        RELEASES(4_500, "(CHANGELOG|docs/compatibility)\\.md"),
+        INTERNALS(45_000, "(ARCHITECTURE|CONTRIBUTING|docs/internals/.*)\\.md"),
+        GUIDES(32_000, "docs/(?!README|performance)(semantics/|operations/)?[\\w-]+\\.md"),
+        OTHER_PAGES(7_000, ".*");
+
+        private final int maxWords;
+        private final String paths;
+
+        Part(int maxWords, String paths) {
+            this.maxWords = maxWords;
+            this.paths = paths;
+        }
+
+        List<String> pages() {
+            return Repository.pages().stream().filter(page -> of(page) == this).toList();
+        }
+
+        private static Part of(String page) {
+            return Stream.of(values())
+                    .filter(part -> page.matches(part.paths))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
 
     private final List<String> problems = new ArrayList<>();
 
@@ -145,19 +175,20 @@ final class ManualTest {
                         assertThat(Files.size(Repository.ROOT.resolve(page))).isLessThanOrEqualTo(MAX_PAGE_BYTES));
     }
 
-    @Test
-    void theGuidesFitTheirWordBudget() {
-        long words = guides().stream()
+    @ParameterizedTest
+    @EnumSource
+    void eachPartFitsItsWordBudget(Part part) {
+        long words = part.pages().stream()
                 .flatMap(page -> Repository.find("(\\S*\\w\\S*)", Repository.read(page)))
                 .count();
         assertThat(words)
-                .as("words in all guides; move exact rules to docs/reference, or delete text, but do not compress it")
-                .isBetween(1L, (long) MAX_GUIDE_WORDS);
+                .as("words in %s; delete or merge text, but do not compress it", part)
+                .isBetween(1L, (long) part.maxWords);
     }
 
     @Test
     void everyGuideLinksToItsExactRules() {
-        for (String page : guides()) {
+        for (String page : Part.GUIDES.pages()) {
             assertThat(Repository.read(page)).as(page).containsSubsequence("\nExact rules: ", "](");
         }
     }
@@ -172,7 +203,7 @@ final class ManualTest {
                 .map(Pattern::quote)
                 .collect(Collectors.joining("|"));
         assertThat("0.1.0").matches(older);
-        for (String page : guides()) {
+        for (String page : Part.GUIDES.pages()) {
             String prose = Markdown.prose(Repository.read(page));
             Repository.find("(?<![\\d.])(" + older + ")(?!\\.?\\d)", prose)
                     .forEach(release -> problems.add(page + ": " + release));
@@ -203,14 +234,6 @@ final class ManualTest {
     private static List<String> inlineCommands(String page) {
         return Markdown.codeSpans(page)
                 .filter(span -> span.matches("((deploy/|bin/)?(raftmq|cluster)|mqadmin|mvn) .*"))
-                .toList();
-    }
-
-    /** The English pages for users, without the index, the reference, the measurements and the release history. */
-    private static List<String> guides() {
-        return currentPages().stream()
-                .filter(page -> page.matches("docs/(semantics/|operations/)?[\\w-]+\\.md"))
-                .filter(page -> !page.matches("docs/(README|compatibility|performance)\\.md"))
                 .toList();
     }
 
