@@ -2,6 +2,7 @@ package io.raftmq.meta.model;
 
 import io.raftmq.store.Membership;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -34,194 +35,88 @@ public record Cluster(
     /** Adds the current id to the former ones. */
     public Cluster retiringId() {
         List<String> ids = Stream.concat(formerIds.stream(), Stream.of(id)).toList();
-        return new Cluster(
-                index,
-                id,
-                featureLevel,
-                settings,
-                metaGroup,
-                nextTopicUid,
-                nextProducerId,
-                subscriptionFloor,
-                ids,
-                tierMarker,
-                tierClaim,
-                sites);
+        return changed(copy -> copy.formerIds = ids);
     }
 
     public Cluster withIndex(long value) {
-        return new Cluster(
-                value,
-                id,
-                featureLevel,
-                settings,
-                metaGroup,
-                nextTopicUid,
-                nextProducerId,
-                subscriptionFloor,
-                formerIds,
-                tierMarker,
-                tierClaim,
-                sites);
+        return changed(copy -> copy.index = value);
     }
 
     public Cluster withId(String value) {
-        return new Cluster(
-                index,
-                value,
-                featureLevel,
-                settings,
-                metaGroup,
-                nextTopicUid,
-                nextProducerId,
-                subscriptionFloor,
-                formerIds,
-                tierMarker,
-                tierClaim,
-                sites);
+        return changed(copy -> copy.id = value);
     }
 
     public Cluster withFeatureLevel(int value) {
-        return new Cluster(
-                index,
-                id,
-                value,
-                settings,
-                metaGroup,
-                nextTopicUid,
-                nextProducerId,
-                subscriptionFloor,
-                formerIds,
-                tierMarker,
-                tierClaim,
-                sites);
+        return changed(copy -> copy.featureLevel = value);
     }
 
     public Cluster withSettings(ClusterSettings value) {
-        return new Cluster(
-                index,
-                id,
-                featureLevel,
-                value,
-                metaGroup,
-                nextTopicUid,
-                nextProducerId,
-                subscriptionFloor,
-                formerIds,
-                tierMarker,
-                tierClaim,
-                sites);
+        return changed(copy -> copy.settings = value);
     }
 
     public Cluster withMetaGroup(Membership value) {
-        return new Cluster(
-                index,
-                id,
-                featureLevel,
-                settings,
-                value,
-                nextTopicUid,
-                nextProducerId,
-                subscriptionFloor,
-                formerIds,
-                tierMarker,
-                tierClaim,
-                sites);
+        return changed(copy -> copy.metaGroup = value);
     }
 
     public Cluster withNextTopicUid(long value) {
-        return new Cluster(
-                index,
-                id,
-                featureLevel,
-                settings,
-                metaGroup,
-                value,
-                nextProducerId,
-                subscriptionFloor,
-                formerIds,
-                tierMarker,
-                tierClaim,
-                sites);
+        return changed(copy -> copy.nextTopicUid = value);
     }
 
     public Cluster withNextProducerId(long value) {
-        return new Cluster(
-                index,
-                id,
-                featureLevel,
-                settings,
-                metaGroup,
-                nextTopicUid,
-                value,
-                subscriptionFloor,
-                formerIds,
-                tierMarker,
-                tierClaim,
-                sites);
+        return changed(copy -> copy.nextProducerId = value);
     }
 
     public Cluster withSubscriptionFloor(long value) {
-        return new Cluster(
-                index,
-                id,
-                featureLevel,
-                settings,
-                metaGroup,
-                nextTopicUid,
-                nextProducerId,
-                value,
-                formerIds,
-                tierMarker,
-                tierClaim,
-                sites);
+        return changed(copy -> copy.subscriptionFloor = value);
     }
 
     public Cluster withTierMarker(String value) {
-        return new Cluster(
-                index,
-                id,
-                featureLevel,
-                settings,
-                metaGroup,
-                nextTopicUid,
-                nextProducerId,
-                subscriptionFloor,
-                formerIds,
-                value,
-                tierClaim,
-                sites);
+        return changed(copy -> copy.tierMarker = value);
     }
 
     public Cluster withTierClaim(TierClaim value) {
-        return new Cluster(
-                index,
-                id,
-                featureLevel,
-                settings,
-                metaGroup,
-                nextTopicUid,
-                nextProducerId,
-                subscriptionFloor,
-                formerIds,
-                tierMarker,
-                value,
-                sites);
+        return changed(copy -> copy.tierClaim = value);
     }
 
     public Cluster withSites(Sites value) {
-        return new Cluster(
-                index,
-                id,
-                featureLevel,
-                settings,
-                metaGroup,
-                nextTopicUid,
-                nextProducerId,
-                subscriptionFloor,
-                formerIds,
-                tierMarker,
-                tierClaim,
-                value);
+        return changed(copy -> copy.sites = value);
+    }
+
+    private Cluster changed(Consumer<Builder> change) {
+        Builder copy = new Builder();
+        change.accept(copy);
+        return copy.build();
+    }
+
+    /** Starts with the values of this record. */
+    private final class Builder {
+        long index = index();
+        String id = id();
+        int featureLevel = featureLevel();
+        ClusterSettings settings = settings();
+        Membership metaGroup = metaGroup();
+        long nextTopicUid = nextTopicUid();
+        long nextProducerId = nextProducerId();
+        long subscriptionFloor = subscriptionFloor();
+        List<String> formerIds = formerIds();
+        String tierMarker = tierMarker();
+        TierClaim tierClaim = tierClaim();
+        Sites sites = sites();
+
+        Cluster build() {
+            return new Cluster(
+                    index,
+                    id,
+                    featureLevel,
+                    settings,
+                    metaGroup,
+                    nextTopicUid,
+                    nextProducerId,
+                    subscriptionFloor,
+                    formerIds,
+                    tierMarker,
+                    tierClaim,
+                    sites);
+        }
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -114,19 +115,13 @@ public record ConsumerGroup(
             Function<String, TopicSeen> now) {
         boolean implied =
                 classic ? sets.entries().isEmpty() : sets.equals(SubscriptionSets.of(sets.version(), newSubscriptions));
-        return new ConsumerGroup(
-                name,
-                mode,
-                firstVersion,
-                sets.version(),
-                newRevision,
-                newSubscriptions,
-                seen(newSubscriptions, now),
-                copyOf,
-                classic,
-                implied ? SubscriptionSets.NONE : sets,
-                takenOver,
-                formerTopics);
+        return changed(copy -> {
+            copy.version = sets.version();
+            copy.revision = newRevision;
+            copy.subscriptions = newSubscriptions;
+            copy.seen = seen(newSubscriptions, now);
+            copy.storedSets = implied ? SubscriptionSets.NONE : sets;
+        });
     }
 
     /** The topics in which it may have dead letters. */
@@ -136,19 +131,7 @@ public record ConsumerGroup(
     }
 
     public ConsumerGroup withFormerTopics(List<String> topics) {
-        return new ConsumerGroup(
-                name,
-                mode,
-                firstVersion,
-                version,
-                revision,
-                subscriptions,
-                seen,
-                copyOf,
-                classic,
-                storedSets,
-                takenOver,
-                topics);
+        return changed(copy -> copy.formerTopics = topics);
     }
 
     /** About what the subscriptions take in memory, in characters. */
@@ -193,19 +176,7 @@ public record ConsumerGroup(
     }
 
     private ConsumerGroup withSeen(SortedMap<String, TopicSeen> newSeen) {
-        return new ConsumerGroup(
-                name,
-                mode,
-                firstVersion,
-                version,
-                revision,
-                subscriptions,
-                newSeen,
-                copyOf,
-                classic,
-                storedSets,
-                takenOver,
-                formerTopics);
+        return changed(copy -> copy.seen = newSeen);
     }
 
     private SortedMap<String, TopicSeen> seen(SortedMap<String, String> of, Function<String, TopicSeen> now) {
@@ -224,73 +195,73 @@ public record ConsumerGroup(
      */
     public ConsumerGroup with(
             long newRevision, SortedMap<String, String> newSubscriptions, Function<String, TopicSeen> now) {
-        return new ConsumerGroup(
-                name,
-                mode,
-                firstVersion,
-                version + 1,
-                newRevision,
-                newSubscriptions,
-                seen(newSubscriptions, now),
-                copyOf,
-                classic,
-                storedSets,
-                takenOver,
-                formerTopics);
+        return changed(copy -> {
+            copy.version = version + 1;
+            copy.revision = newRevision;
+            copy.subscriptions = newSubscriptions;
+            copy.seen = seen(newSubscriptions, now);
+        });
     }
 
     /** The group once a member has joined it. */
     public ConsumerGroup joined() {
-        return copyOf.isEmpty()
-                ? this
-                : new ConsumerGroup(
-                        name,
-                        mode,
-                        firstVersion,
-                        version,
-                        revision,
-                        subscriptions,
-                        seen,
-                        "",
-                        classic,
-                        storedSets,
-                        takenOver,
-                        formerTopics);
+        return copyOf.isEmpty() ? this : changed(copy -> copy.copyOf = "");
     }
 
     /** The same for a native member. The first one after a recovery decides between queue-bound and exclusive. */
     public ConsumerGroup joinedIn(GroupMode wanted) {
         return copyOf.equals(RECOVERED) && isAssigned() && wanted == GroupMode.EXCLUSIVE
-                ? new ConsumerGroup(
-                        name,
-                        wanted,
-                        firstVersion,
-                        version,
-                        revision,
-                        subscriptions,
-                        seen,
-                        "",
-                        false,
-                        storedSets,
-                        takenOver,
-                        formerTopics)
+                ? changed(copy -> {
+                    copy.mode = wanted;
+                    copy.copyOf = "";
+                    copy.classic = false;
+                })
                 : joined();
     }
 
     /** The same as a classic group in that mode. */
     public ConsumerGroup asClassic(GroupMode newMode) {
-        return new ConsumerGroup(
-                name,
-                newMode,
-                firstVersion,
-                version,
-                revision,
-                subscriptions,
-                seen,
-                copyOf,
-                true,
-                storedSets,
-                takenOver,
-                formerTopics);
+        return changed(copy -> {
+            copy.mode = newMode;
+            copy.classic = true;
+        });
+    }
+
+    private ConsumerGroup changed(Consumer<Builder> change) {
+        Builder copy = new Builder();
+        change.accept(copy);
+        return copy.build();
+    }
+
+    /** Starts with the values of this record. */
+    private final class Builder {
+        String name = name();
+        GroupMode mode = mode();
+        long firstVersion = firstVersion();
+        long version = version();
+        long revision = revision();
+        SortedMap<String, String> subscriptions = subscriptions();
+        SortedMap<String, TopicSeen> seen = seen();
+        String copyOf = copyOf();
+        boolean classic = classic();
+        SubscriptionSets storedSets = storedSets();
+        boolean takenOver = takenOver();
+        List<String> formerTopics = formerTopics();
+
+        ConsumerGroup build() {
+            return new ConsumerGroup(
+                    name,
+                    mode,
+                    firstVersion,
+                    version,
+                    revision,
+                    subscriptions,
+                    seen,
+                    copyOf,
+                    classic,
+                    storedSets,
+                    takenOver,
+                    formerTopics);
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.raftmq.store.PeerAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * A broker node.
@@ -90,45 +91,19 @@ public record Node(
     }
 
     public Node withAlive(boolean nowAlive) {
-        return new Node(
-                id,
-                directories,
-                client,
-                http,
-                rack,
-                epoch,
-                nowAlive,
-                draining,
-                maxFeatureLevel,
-                maxReplicas,
-                endpoints,
-                site);
+        return changed(copy -> copy.alive = nowAlive);
     }
 
     public Node withDraining(boolean nowDraining) {
-        return new Node(
-                id,
-                directories,
-                client,
-                http,
-                rack,
-                epoch,
-                alive,
-                nowDraining,
-                maxFeatureLevel,
-                maxReplicas,
-                endpoints,
-                site);
+        return changed(copy -> copy.draining = nowDraining);
     }
 
     public Node withMaxReplicas(int limit) {
-        return new Node(
-                id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, limit, endpoints, site);
+        return changed(copy -> copy.maxReplicas = limit);
     }
 
     public Node withEndpoints(NodeEndpoints other) {
-        return new Node(
-                id, directories, client, http, rack, epoch, alive, draining, maxFeatureLevel, maxReplicas, other, site);
+        return changed(copy -> copy.endpoints = other);
     }
 
     /** Where its Raft transport listens. */
@@ -137,18 +112,44 @@ public record Node(
     }
 
     public Node withSite(String name) {
-        return new Node(
-                id,
-                directories,
-                client,
-                http,
-                rack,
-                epoch,
-                alive,
-                draining,
-                maxFeatureLevel,
-                maxReplicas,
-                endpoints,
-                name);
+        return changed(copy -> copy.site = name);
+    }
+
+    private Node changed(Consumer<Builder> change) {
+        Builder copy = new Builder();
+        change.accept(copy);
+        return copy.build();
+    }
+
+    /** Starts with the values of this record. */
+    private final class Builder {
+        int id = id();
+        List<Directory> directories = directories();
+        Endpoint client = client();
+        String http = http();
+        String rack = rack();
+        long epoch = epoch();
+        boolean alive = alive();
+        boolean draining = draining();
+        int maxFeatureLevel = maxFeatureLevel();
+        int maxReplicas = maxReplicas();
+        NodeEndpoints endpoints = endpoints();
+        String site = site();
+
+        Node build() {
+            return new Node(
+                    id,
+                    directories,
+                    client,
+                    http,
+                    rack,
+                    epoch,
+                    alive,
+                    draining,
+                    maxFeatureLevel,
+                    maxReplicas,
+                    endpoints,
+                    site);
+        }
     }
 }

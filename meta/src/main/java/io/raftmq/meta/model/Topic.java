@@ -6,6 +6,7 @@ import io.raftmq.store.GroupId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A topic.
@@ -65,37 +66,14 @@ public record Topic(
         if (!ended) {
             all.add(restore);
         }
-        return new Topic(
-                uid,
-                name,
-                partitions,
-                config,
-                creation,
-                firstPartitions,
-                restoring,
-                List.copyOf(all),
-                wasTiered,
-                formerOrigins);
+        return changed(copy -> copy.partitionRestores = List.copyOf(all));
     }
 
     public Topic restored() {
-        return new Topic(
-                uid, name, partitions, config, creation, firstPartitions, false, List.of(), wasTiered, formerOrigins);
-    }
-
-    /** For a topic that gets an archive without a local retention. */
-    public Topic asTiered() {
-        return new Topic(
-                uid,
-                name,
-                partitions,
-                config,
-                creation,
-                firstPartitions,
-                restoring,
-                partitionRestores,
-                true,
-                formerOrigins);
+        return changed(copy -> {
+            copy.restoring = false;
+            copy.partitionRestores = List.of();
+        });
     }
 
     /** The Raft group of one of its partitions. */
@@ -104,45 +82,15 @@ public record Topic(
     }
 
     public Topic withPartitions(int value) {
-        return new Topic(
-                uid,
-                name,
-                value,
-                config,
-                creation,
-                firstPartitions,
-                restoring,
-                partitionRestores,
-                wasTiered,
-                formerOrigins);
+        return changed(copy -> copy.partitions = value);
     }
 
     public Topic withConfig(TopicConfig value) {
-        return new Topic(
-                uid,
-                name,
-                partitions,
-                value,
-                creation,
-                firstPartitions,
-                restoring,
-                partitionRestores,
-                wasTiered,
-                formerOrigins);
+        return changed(copy -> copy.config = value);
     }
 
     public Topic withFormerOrigins(List<String> value) {
-        return new Topic(
-                uid,
-                name,
-                partitions,
-                config,
-                creation,
-                firstPartitions,
-                restoring,
-                partitionRestores,
-                wasTiered,
-                value);
+        return changed(copy -> copy.formerOrigins = value);
     }
 
     /** Whether this is a classic group's retry or dead-letter topic. */
@@ -166,5 +114,39 @@ public record Topic(
 
     private int listed(int queues) {
         return queues == 0 ? partitions : Math.min(queues, partitions);
+    }
+
+    private Topic changed(Consumer<Builder> change) {
+        Builder copy = new Builder();
+        change.accept(copy);
+        return copy.build();
+    }
+
+    /** Starts with the values of this record. */
+    private final class Builder {
+        long uid = uid();
+        String name = name();
+        int partitions = partitions();
+        TopicConfig config = config();
+        ByteString creation = creation();
+        int firstPartitions = firstPartitions();
+        boolean restoring = restoring();
+        List<PartitionRestore> partitionRestores = partitionRestores();
+        boolean wasTiered = wasTiered();
+        List<String> formerOrigins = formerOrigins();
+
+        Topic build() {
+            return new Topic(
+                    uid,
+                    name,
+                    partitions,
+                    config,
+                    creation,
+                    firstPartitions,
+                    restoring,
+                    partitionRestores,
+                    wasTiered,
+                    formerOrigins);
+        }
     }
 }

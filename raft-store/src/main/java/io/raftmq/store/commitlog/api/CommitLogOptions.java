@@ -1,6 +1,7 @@
 package io.raftmq.store.commitlog.api;
 
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /**
  * How a node's CommitLog uses its disk. Sizes are in bytes.
@@ -65,77 +66,71 @@ public record CommitLogOptions(
 
     /** These options with other sizes of segment and extent. */
     public CommitLogOptions withSegments(long segmentBytes, long extentBytes) {
-        return new CommitLogOptions(
-                directory,
-                segmentBytes,
-                extentBytes,
-                maxBytes,
-                minFreeBytes,
-                reservedSegments,
-                relocateShare,
-                spareBytes,
-                direct);
+        return changed(copy -> {
+            copy.segmentBytes = segmentBytes;
+            copy.extentBytes = extentBytes;
+        });
     }
 
     /** These options with other limits. */
     public CommitLogOptions withLimits(long maxBytes, long minFreeBytes, int reservedSegments) {
-        return new CommitLogOptions(
-                directory,
-                segmentBytes,
-                extentBytes,
-                maxBytes,
-                minFreeBytes,
-                reservedSegments,
-                relocateShare,
-                spareBytes,
-                direct);
+        return changed(copy -> {
+            copy.maxBytes = maxBytes;
+            copy.minFreeBytes = minFreeBytes;
+            copy.reservedSegments = reservedSegments;
+        });
     }
 
     /** These options with another live share at which segments are emptied; 0 never moves a record. */
     public CommitLogOptions withRelocateShare(double relocateShare) {
-        return new CommitLogOptions(
-                directory,
-                segmentBytes,
-                extentBytes,
-                maxBytes,
-                minFreeBytes,
-                reservedSegments,
-                relocateShare,
-                spareBytes,
-                direct);
+        return changed(copy -> copy.relocateShare = relocateShare);
     }
 
     /** These options with another bound for spare segments. */
     public CommitLogOptions withSpareBytes(long spareBytes) {
-        return new CommitLogOptions(
-                directory,
-                segmentBytes,
-                extentBytes,
-                maxBytes,
-                minFreeBytes,
-                reservedSegments,
-                relocateShare,
-                spareBytes,
-                direct);
+        return changed(copy -> copy.spareBytes = spareBytes);
     }
 
     /** These options with or without direct writes. */
     public CommitLogOptions withDirect(boolean direct) {
-        return new CommitLogOptions(
-                directory,
-                segmentBytes,
-                extentBytes,
-                maxBytes,
-                minFreeBytes,
-                reservedSegments,
-                relocateShare,
-                spareBytes,
-                direct);
+        return changed(copy -> copy.direct = direct);
     }
 
     private static void require(boolean holds, String otherwise) {
         if (!holds) {
             throw new IllegalArgumentException(otherwise);
+        }
+    }
+
+    private CommitLogOptions changed(Consumer<Builder> change) {
+        Builder copy = new Builder();
+        change.accept(copy);
+        return copy.build();
+    }
+
+    /** Starts with the values of this record. */
+    private final class Builder {
+        Path directory = directory();
+        long segmentBytes = segmentBytes();
+        long extentBytes = extentBytes();
+        long maxBytes = maxBytes();
+        long minFreeBytes = minFreeBytes();
+        int reservedSegments = reservedSegments();
+        double relocateShare = relocateShare();
+        long spareBytes = spareBytes();
+        boolean direct = direct();
+
+        CommitLogOptions build() {
+            return new CommitLogOptions(
+                    directory,
+                    segmentBytes,
+                    extentBytes,
+                    maxBytes,
+                    minFreeBytes,
+                    reservedSegments,
+                    relocateShare,
+                    spareBytes,
+                    direct);
         }
     }
 }
