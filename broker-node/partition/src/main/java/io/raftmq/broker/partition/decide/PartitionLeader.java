@@ -285,11 +285,6 @@ public final class PartitionLeader {
         return halves.nextCheckAt(group, access, transactions, nowMs);
     }
 
-    /** When the next transaction is rolled back by force, group time in ms; Long.MAX_VALUE if none is open. */
-    public long nextExpiryMs() {
-        return transactions.nextExpiryAt();
-    }
-
     /** Rolls back transactions that nobody decided in time, at most 1,000 a call; answers how many. */
     public Decision<Integer> decideExpired(long nowMs) {
         return halves.decideExpired(nowMs);

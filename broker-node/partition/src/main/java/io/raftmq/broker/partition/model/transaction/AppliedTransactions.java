@@ -142,11 +142,6 @@ public final class AppliedTransactions implements Transactions {
                 .toList();
     }
 
-    /** When the next one is rolled back by force; Long.MAX_VALUE if none is open. */
-    public long nextExpiryAt() {
-        return byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.first().expiresAtMs();
-    }
-
     /** The open ones from {@code fromId} on, by id. */
     public Collection<OpenTransaction> openFrom(long fromId) {
         NavigableMap<Long, OpenTransaction> rest = byId.tailMap(fromId, true);
