@@ -1,5 +1,6 @@
 package io.raftmq.broker.tool.dump;
 
+import io.raftmq.meta.record.UnreadableRecordException;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.commitlog.OfflineLog;
 import io.raftmq.store.commitlog.api.UnsupportedFormatException;
@@ -30,7 +31,7 @@ final class Dump {
             try (OfflineLog log = new OfflineLog(store.resolve("log"), positions.reader(), positions)) {
                 log.index(group -> group.equals(GroupId.METADATA) || selection.mayInclude(group), output::gap);
                 Set<GroupId> partitions = partitions(state, log);
-                Map<Long, String> names = TopicNames.byUid(state, log, output);
+                Map<Long, String> names = topicNames(state, log);
                 Set<String> absent = new TreeSet<>(selection.topics());
                 Set<Long> absentUids = new TreeSet<>(selection.topicUids());
                 Set<Integer> absentNumbers = new TreeSet<>(selection.partitions());
@@ -59,6 +60,22 @@ final class Dump {
                 output.note("partitions: " + dumped + ", lines: " + output.lines() + ", gaps: " + output.gaps());
             }
         }
+    }
+
+    private Map<Long, String> topicNames(@Nullable OfflineState state, OfflineLog log) {
+        StoredMetadata metadata;
+        try {
+            metadata = new StoredMetadata(state);
+        } catch (StateException | UnreadableRecordException e) {
+            output.gap("the metadata's state cannot be read: " + e.getMessage());
+            metadata = new StoredMetadata(null);
+        }
+        try {
+            metadata.replay(log, output::gap);
+        } catch (UnreadableRecordException e) {
+            output.gap(String.valueOf(e.getMessage()));
+        }
+        return metadata.topicNames();
     }
 
     private Set<GroupId> partitions(@Nullable OfflineState state, OfflineLog log) {

@@ -4,11 +4,8 @@ import io.raftmq.broker.cluster.identity.DataDirectory;
 import io.raftmq.broker.cluster.identity.Identity;
 import io.raftmq.broker.cluster.identity.IdentityException;
 import io.raftmq.broker.tool.dump.DumpCommand;
+import io.raftmq.broker.tool.dump.StoredMetadata;
 import io.raftmq.broker.tool.dump.StoredPartition;
-import io.raftmq.meta.model.MetadataImage;
-import io.raftmq.meta.record.FeatureLevel;
-import io.raftmq.meta.state.ImageStore;
-import io.raftmq.meta.state.MetadataSalvage;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.commitlog.OfflineLog;
 import io.raftmq.store.state.OfflineState;
@@ -102,22 +99,10 @@ final class OldDirectory implements AutoCloseable {
     }
 
     /** As of the end of the log. */
-    MetadataImage metadata(Consumer<String> gaps) {
-        GroupId id = GroupId.METADATA;
-        MetadataSalvage replayed = new MetadataSalvage(
-                state == null ? MetadataImage.EMPTY : ImageStore.load(state.of(id), FeatureLevel.SUPPORTED));
-        for (long index = (state == null ? 0 : state.appliedIndex(id)) + 1; index <= lastIndex(id); index++) {
-            OfflineLog.Entry entry = log.read(id, index);
-            if (entry == null || !entry.intact()) {
-                if (!log.mayBeTorn(id, index)) {
-                    gaps.accept(path + ": metadata entry " + index + " cannot be read, so later topics are unknown");
-                }
-                break;
-            } else if (entry.isData()) {
-                replayed.apply(entry.payload(), index);
-            }
-        }
-        return replayed.image();
+    StoredMetadata metadata(Consumer<String> gaps) {
+        StoredMetadata metadata = new StoredMetadata(state);
+        metadata.replay(log, gap -> gaps.accept(path + ": " + gap));
+        return metadata;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftmq.broker.tool.salvage;
 
 import com.google.protobuf.ByteString;
+import io.raftmq.broker.tool.dump.StoredMetadata;
 import io.raftmq.broker.tool.dump.StoredPartition;
 import io.raftmq.broker.tool.migrate.Target;
 import io.raftmq.broker.tool.migrate.TargetPartition;
@@ -59,8 +60,9 @@ final class SalvageRun {
     }
 
     void run() {
-        MetadataImage image =
+        StoredMetadata metadata =
                 OldDirectory.mostRecent(directories, GroupId.METADATA).metadata(report::problem);
+        MetadataImage image = metadata.image();
         for (String name : job.topics()) {
             if (image.topic(name).isEmpty()) {
                 throw new IllegalArgumentException("the directories know no topic named " + name);
@@ -70,8 +72,7 @@ final class SalvageRun {
                 .flatMap(directory -> directory.log().groups().stream())
                 .filter(id ->
                         !id.equals(GroupId.METADATA) && image.partition(id).isEmpty())
-                .filter(id -> id.topicUid() >= image.nextTopicUid()
-                        || image.topic(id.topicUid()).isPresent()) // else it was deleted
+                .filter(id -> !metadata.isDeleted(id.topicUid()))
                 .distinct()
                 .forEach(id -> report.problem(
                         "the directories' metadata lacks partition " + id.partition() + " of the topic with the uid "
