@@ -815,6 +815,18 @@
       </build>
     </profile>
     <profile>
+      <!-- Compiles and tests only broker-node/partition, whose POM switches these steps on again. The modules below it keep the
+           classes of the previous build. -->
+      <id>partition</id>
+      <properties>
+        <prebuilt>true</prebuilt>
+        <protobuf.skip>true</protobuf.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- Writes a coverage report to each module's target/site/jacoco. -->
       <id>coverage</id>
       <build>
