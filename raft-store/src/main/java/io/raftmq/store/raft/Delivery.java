@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * One group's line of calls to its listener: in order, one at a time, and none before this node's own log holds what it
@@ -26,9 +25,14 @@ final class Delivery {
         default void dropped() {}
     }
 
-    private record Waiting(long needsOnDisk, Call call) {}
+    /** Tells whether this node's log has an entry. Until a queued truncation is done, it has another one at the same index. */
+    interface OnDisk {
+        boolean has(long index, long term);
+    }
 
-    private final LongSupplier onDisk;
+    private record Waiting(long index, long term, Call call) {}
+
+    private final OnDisk onDisk;
     private final Place place;
     private final BooleanSupplier mayWait;
     private final Consumer<RuntimeException> broken;
@@ -37,12 +41,12 @@ final class Delivery {
     private boolean closed;
 
     /**
-     * @param onDisk the last log index that may be told of
+     * @param onDisk which entries may be told of
      * @param place where calls are made that had to wait
      * @param mayWait whether the calling thread may
      * @param broken told of a listener that threw; nothing more is delivered
      */
-    Delivery(LongSupplier onDisk, Place place, BooleanSupplier mayWait, Consumer<RuntimeException> broken) {
+    Delivery(OnDisk onDisk, Place place, BooleanSupplier mayWait, Consumer<RuntimeException> broken) {
         this.onDisk = onDisk;
         this.place = place;
         this.mayWait = mayWait;
@@ -50,20 +54,25 @@ final class Delivery {
     }
 
     /**
-     * Adds a call that tells of entries up to {@code needsOnDisk} (0: of none). May make it, and others, before it
+     * Adds a call that tells of entries up to that of {@code term} at {@code index}. May make it, and others, before it
      * returns; waits, where it may, while a slow listener has a long line before it.
      */
-    void add(long needsOnDisk, Call call) {
-        if (enqueue(needsOnDisk, call, mayWait.getAsBoolean())) {
+    void add(long index, long term, Call call) {
+        if (enqueue(new Waiting(index, term, call), mayWait.getAsBoolean())) {
             deliver();
         } else {
             call.dropped();
         }
     }
 
+    /** The same for a call that tells of no entry. */
+    void add(Call call) {
+        add(0, 0, call);
+    }
+
     /** As {@link #add}, but never waits and never makes a call on this thread. */
     void post(Call call) {
-        if (enqueue(0, call, false)) {
+        if (enqueue(new Waiting(0, 0, call), false)) {
             place.execute(this::deliver);
         } else {
             call.dropped();
@@ -76,7 +85,7 @@ final class Delivery {
             if (closed) {
                 return;
             }
-            line.addFirst(new Waiting(0, call));
+            line.addFirst(new Waiting(0, 0, call));
         }
         place.execute(this::deliver);
     }
@@ -85,7 +94,7 @@ final class Delivery {
     boolean addAndWait(Call call) throws InterruptedException {
         CountDownLatch over = new CountDownLatch(1);
         boolean[] made = new boolean[1];
-        add(0, new Call() {
+        add(new Call() {
             @Override
             public void make() {
                 try {
@@ -139,14 +148,14 @@ final class Delivery {
             closed = true;
             dropped = new ArrayDeque<>(line);
             line.clear();
-            line.add(new Waiting(0, last));
+            line.add(new Waiting(0, 0, last));
             notifyAll();
         }
         dropped.forEach(waiting -> waiting.call().dropped());
         place.execute(this::deliver);
     }
 
-    private synchronized boolean enqueue(long needsOnDisk, Call call, boolean mayWait) {
+    private synchronized boolean enqueue(Waiting call, boolean mayWait) {
         boolean interrupted = false;
         while (mayWait && !closed && delivering && line.size() >= MAX_WAITING) {
             try {
@@ -161,7 +170,7 @@ final class Delivery {
         if (closed) {
             return false;
         }
-        line.add(new Waiting(needsOnDisk, call));
+        line.add(call);
         return true;
     }
 
@@ -197,6 +206,6 @@ final class Delivery {
 
     private boolean headIsReady() {
         Waiting head = line.peek();
-        return head != null && head.needsOnDisk() <= onDisk.getAsLong();
+        return head != null && (head.index() == 0 || onDisk.has(head.index(), head.term()));
     }
 }

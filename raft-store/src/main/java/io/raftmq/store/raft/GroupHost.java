@@ -77,17 +77,19 @@ public final class GroupHost implements AutoCloseable {
     }
 
     /** See {@link io.raftmq.store.raft.RaftStore#open}. */
-    public static GroupHost open(RaftStoreOptions options, EventLoops loops, FaultHandler faults) {
+    public static GroupHost open(
+            RaftStoreOptions options, EventLoops loops, FaultHandler faults, Supplier<CommitLog> log) {
         List<AutoCloseable> opened = new ArrayList<>();
         try {
             Directories.createDurably(options.directory().resolve("incoming"));
-            CommitLog commitLog = CommitLog.open(options.commitLog(), faults);
+            CommitLog commitLog = log.get();
             opened.add(commitLog);
             SharedAppender appender = SharedAppender.start(commitLog, faults);
             opened.add(appender);
             StateStore state = StateStore.open(stateOptions(options), faults, commitLog::sync);
             opened.add(state);
             state.erasing().forEach(id -> erase(id, commitLog, state));
+            Joining.noteUnknownOrigins(state, commitLog);
             RaftTransport transport = RaftTransport.open(options.transport(), loops);
             opened.add(transport);
             EntryRepairs repairs = new EntryRepairs(options.self(), commitLog.repair(), transport);
@@ -360,8 +362,7 @@ public final class GroupHost implements AutoCloseable {
                 : StartCheck.damage(id, resources.commitLog()).or(() -> QuarantineMark.read(resources.state(), id));
         if (damage.isEmpty()) {
             SnapshotMark mark = SnapshotMark.read(resources.state(), id);
-            StartCheck.finishInstall(
-                    resources.state().group(id), mark, resources.commitLog().group(id));
+            StartCheck.finish(id, resources.state().group(id), mark, resources.commitLog());
             damage = StartCheck.contradiction(
                     resources.state().group(id), mark, resources.commitLog().group(id));
             if (damage.isEmpty()) {

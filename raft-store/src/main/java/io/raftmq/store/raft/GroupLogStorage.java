@@ -91,9 +91,7 @@ final class GroupLogStorage implements LogStorage {
         if (appendedLately != null) {
             return appendedLately;
         }
-        if (group.mayWait() && !UnreadEntry.wouldDo()) {
-            return read(index);
-        }
+        // JRaft also asks here only to learn a term. The log manager loads the entry for those who want it.
         long term = log.term(index);
         return term == 0 ? null : new UnreadEntry(new LogId(index, term), () -> read(index));
     }

@@ -269,7 +269,7 @@ final class GroupSnapshots implements SnapshotStorage {
 
     private @Nullable SnapshotReader resuming() {
         SnapshotMark letGo = mark;
-        long applied = Math.max(letGo.index(), Math.min(state.appliedIndex(), log.lastIndex()));
+        long applied = StartCheck.committedInLog(state, letGo, log);
         if (applied == 0) {
             return null;
         }

@@ -60,7 +60,7 @@ final class GroupStateMachine extends StateMachineAdapter {
     public void onApply(Iterator entries) {
         while (entries.hasNext()) {
             Entries call = new Entries(CommittedEntries.next(entries));
-            delivery.add(call.lastIndex(), call);
+            delivery.add(call.lastIndex(), call.lastTerm(), call);
             whereabouts.applied(call.lastIndex());
             if (call.lastIndex() >= lastAtStart) {
                 whereabouts.replayed();
@@ -73,7 +73,7 @@ final class GroupStateMachine extends StateMachineAdapter {
     public void onLeaderStart(long term) {
         // The configuration that every leader appends first is committed now.
         group.membershipMayHaveChanged();
-        delivery.add(0, () -> {
+        delivery.add(() -> {
             if (leadership.leadsIn(term)) {
                 return; // told twice
             }
@@ -116,7 +116,7 @@ final class GroupStateMachine extends StateMachineAdapter {
         if (group.waitsForRoom()) {
             delivery.postFirst(call);
         }
-        delivery.add(0, call);
+        delivery.add(call);
     }
 
     @Override
@@ -125,7 +125,7 @@ final class GroupStateMachine extends StateMachineAdapter {
         // Only a TimeoutNow request makes a replica start an election while it has a leader. JRaft's status code is
         // that of a timeout.
         boolean asked = String.valueOf(change.getStatus()).contains("as it begins to request_vote");
-        delivery.add(0, asked ? listener::onAskedToLead : listener::onLeaderLost);
+        delivery.add(asked ? listener::onAskedToLead : listener::onLeaderLost);
     }
 
     @Override
@@ -178,6 +178,10 @@ final class GroupStateMachine extends StateMachineAdapter {
 
         long lastIndex() {
             return arrived.get(arrived.size() - 1).index();
+        }
+
+        long lastTerm() {
+            return arrived.get(arrived.size() - 1).term();
         }
 
         @Override

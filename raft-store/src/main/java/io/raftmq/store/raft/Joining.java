@@ -1,23 +1,21 @@
 package io.raftmq.store.raft;
 
 import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
-import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
-import com.google.protobuf.ByteString;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.GroupOptions;
 import io.raftmq.store.PeerAddress;
+import io.raftmq.store.commitlog.CommitLog;
+import io.raftmq.store.state.StateStore;
+import io.raftmq.store.transport.ReadIndex;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The disk and network side of an {@link Admission}. */
 final class Joining {
-    private static final int READ_INDEX_TIMEOUT_MILLIS = 2_000;
+    static final String ORIGINS_NOTED = "origins";
 
     private final HostResources host;
     private final GroupId group;
@@ -37,21 +35,39 @@ final class Joining {
         return new Admission(group, known != null ? known : infer(options, history), this::readIndex, this::persist);
     }
 
-    /** Decides about a replica without a stored join point: a new one, or one that an earlier release wrote. */
+    /**
+     * A replica that joins flushes its join point before it votes or stores anything. So one that has data and no join point is an
+     * initial voter, whose own mark needs no flush. That does not hold for what 0.1.0 wrote, or after the state was lost. Such replicas
+     * are noted here, once for each state directory.
+     */
+    static void noteUnknownOrigins(StateStore state, CommitLog commitLog) {
+        if (state.hasMarker(ORIGINS_NOTED)) {
+            return;
+        }
+        Set<GroupId> groups = new HashSet<>(commitLog.groups());
+        groups.addAll(commitLog.votes().groups());
+        for (GroupId group : groups) {
+            if (JoinPoint.read(state, group) == null) {
+                state.writeLocal(group, changes -> changes.put(LocalKinds.UNKNOWN_ORIGIN, 0, new byte[0]));
+            }
+        }
+        state.writeMarker(ORIGINS_NOTED);
+        state.flushIfRoom();
+    }
+
+    /** Decides about a replica without a stored join point. */
     private @Nullable JoinPoint infer(GroupOptions options, ConfigurationHistory history) {
         PeerAddress self = host.options().self();
         Set<PeerAddress> voters = options.committedVoters();
         if (options.initialVoters().contains(self)) {
-            return founder(); // not flushed: until the voters change, the next start decides the same
+            return founder();
         }
         if (!hasData()) {
-            if (!voters.contains(self)) {
-                return null;
-            }
             // An initial voter that starts late. An erased replica is a voter again only after it has stored something.
-            JoinPoint point = founder();
-            host.state().flushIfRoom();
-            return point;
+            return voters.contains(self) ? founder() : null;
+        }
+        if (host.state().readLocal(group, LocalKinds.UNKNOWN_ORIGIN, 0) == null) {
+            return founder();
         }
         // An earlier release may have been copying the log. If the committed voters are in it, it is past its own
         // removal.
@@ -77,32 +93,11 @@ final class Joining {
     }
 
     private CompletableFuture<Long> readIndex(String leader) {
-        CompletableFuture<Long> index = new CompletableFuture<>();
         PeerId peer = new PeerId();
         if (!peer.parse(leader)) {
             return CompletableFuture.failedFuture(new IllegalArgumentException("not a peer: " + leader));
         }
-        // In the leader's own name: JRaft answers only members, and a replica being promoted is none for a moment.
-        ReadIndexRequest request = ReadIndexRequest.newBuilder()
-                .setGroupId(node.getGroupId())
-                .setServerId(leader)
-                .setPeerId(leader)
-                .addEntries(ByteString.EMPTY)
-                .build();
-        RpcResponseClosureAdapter<ReadIndexResponse> done = new RpcResponseClosureAdapter<>() {
-            @Override
-            public void run(Status status) {
-                if (status.isOk() && getResponse().getSuccess()) {
-                    index.complete(getResponse().getIndex());
-                } else {
-                    index.completeExceptionally(
-                            new IllegalStateException(leader + " did not confirm its leadership: " + status));
-                }
-            }
-        };
-        var unused = ((NodeImpl) node)
-                .getRpcService()
-                .readIndex(peer.getEndpoint(), request, READ_INDEX_TIMEOUT_MILLIS, done);
-        return index;
+        // In the leader's own name: it answers only members, and a replica being promoted is none for a moment.
+        return ReadIndex.ask(node, peer, peer, host.transport().slackMillis());
     }
 }

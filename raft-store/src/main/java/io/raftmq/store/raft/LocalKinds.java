@@ -17,5 +17,8 @@ final class LocalKinds {
     /** The {@link SetAsideMark}, under index 0. */
     static final byte SET_ASIDE = 5;
 
+    /** Under index 0, empty: the replica had no join point when this node first ran 0.5.0 or later. See {@link Joining}. */
+    static final byte UNKNOWN_ORIGIN = 6;
+
     private LocalKinds() {}
 }

@@ -13,6 +13,7 @@ import io.raftmq.store.ReplicationStats;
 import io.raftmq.store.SpareEntries;
 import io.raftmq.store.StoreStats;
 import io.raftmq.store.check.StateChecks;
+import io.raftmq.store.commitlog.CommitLog;
 import io.raftmq.store.commitlog.LogSpace;
 import io.raftmq.store.transport.JraftHooks;
 import io.raftmq.store.transport.net.NodeAddress;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * One node's store: many Raft groups on one disk log and one RocksDB. Thread-safe. Opening and closing, starting and
@@ -48,8 +50,14 @@ public final class RaftStore implements AutoCloseable {
      * @throws IllegalStateException if the class path breaks a hook into JRaft: see {@link JraftHooks}
      */
     public static RaftStore open(RaftStoreOptions options, EventLoops loops, FaultHandler faults) {
+        return open(options, loops, faults, () -> CommitLog.open(options.commitLog(), faults));
+    }
+
+    /** As above, with a log that the caller opens, for example on another disk. The store closes it. */
+    public static RaftStore open(
+            RaftStoreOptions options, EventLoops loops, FaultHandler faults, Supplier<CommitLog> log) {
         JraftHooks.verify();
-        return new RaftStore(GroupHost.open(options, loops, faults), faults);
+        return new RaftStore(GroupHost.open(options, loops, faults, log), faults);
     }
 
     /** The handler that the store was opened with. */

@@ -1,37 +1,58 @@
 package io.raftmq.store.raft;
 
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.NotLeaderException;
 import io.raftmq.store.RaftGroup;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Tells when everything committed before a call has been delivered: JRaft says up to where, the delivery when. */
+/** Tells when everything committed before a call has been delivered: the read index says up to where, the delivery when. */
 final class ReadBarriers {
-    private static final byte[] NO_CONTEXT = new byte[0];
-    /** JRaft's own timer for this ticks each millisecond on every node, from the first barrier on; so it gets none. */
-    private static final long WITHOUT_TIMER = -1;
-
     private static final long PATIENCE_MILLIS = 2_000;
 
     private final GroupId id;
-    private final Node node;
+    private final Supplier<CompletableFuture<Long>> readIndex;
+    private final LongSupplier appliedIndex;
     private final Leadership leadership;
     private final Delivery delivery;
+    private final Executor pool;
     private final LongSupplier slackMillis;
+    /** Barriers whose read index is not applied yet. Each leaves when it times out. */
+    private final Set<Barrier> waiting = ConcurrentHashMap.newKeySet();
 
-    ReadBarriers(GroupId id, Node node, Leadership leadership, Delivery delivery, LongSupplier slackMillis) {
+    /** The read index of the barriers that have arrived since the last one was requested. Guarded by {@code this}. */
+    private @Nullable CompletableFuture<Long> next;
+    /** Whether a task on the pool requests read indexes. Guarded by {@code this}. */
+    private boolean requesting;
+
+    /**
+     * @param readIndex may block
+     * @param appliedIndex the last index that Raft has passed to the delivery
+     */
+    ReadBarriers(
+            GroupId id,
+            Supplier<CompletableFuture<Long>> readIndex,
+            LongSupplier appliedIndex,
+            Leadership leadership,
+            Delivery delivery,
+            Executor pool,
+            LongSupplier slackMillis) {
         this.id = id;
-        this.node = node;
+        this.readIndex = readIndex;
+        this.appliedIndex = appliedIndex;
         this.leadership = leadership;
         this.delivery = delivery;
+        this.pool = pool;
         this.slackMillis = slackMillis;
     }
 
@@ -49,48 +70,105 @@ final class ReadBarriers {
         return behindCommitted(() -> true);
     }
 
+    /** The applied index has advanced. */
+    void applied() {
+        if (!waiting.isEmpty()) {
+            waiting.forEach(Barrier::releaseIfApplied);
+        }
+    }
+
     /** Completes behind everything committed before the call, if {@code still} holds then. */
     private CompletableFuture<Void> behindCommitted(BooleanSupplier still) {
-        CompletableFuture<Void> barrier = new CompletableFuture<>();
-        try {
-            node.readIndex(NO_CONTEXT, new ReadIndexClosure(WITHOUT_TIMER) {
-                @Override
-                public void run(Status status, long index, byte[] context) {
-                    if (status.isOk()) {
-                        delivery.post(new Barrier(barrier, still));
-                    } else {
-                        barrier.completeExceptionally(new NotLeaderException(id + ": " + status.getErrorMsg()));
-                    }
-                }
-            });
-        } catch (IllegalStateException e) {
-            barrier.completeExceptionally(new NotLeaderException(id + ": " + e.getMessage()));
-        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        var unused = nextReadIndex().whenComplete((index, failure) -> {
+            if (failure == null) {
+                new Barrier(index, done, still).await();
+            } else {
+                done.completeExceptionally(failure);
+            }
+        });
         long patience = PATIENCE_MILLIS + slackMillis.getAsLong();
-        return barrier.orTimeout(patience, TimeUnit.MILLISECONDS).handle((done, failure) -> {
+        return done.orTimeout(patience, TimeUnit.MILLISECONDS).handle((nothing, failure) -> {
             if (failure instanceof TimeoutException) {
                 throw new NotLeaderException(id + ": no quorum responded within " + patience + " ms");
             } else if (failure != null) {
                 throw new CompletionException(failure);
             }
-            return done;
+            return nothing;
         });
     }
 
-    /** Completes a read barrier behind everything delivered before it. */
+    /** Barriers that arrive together share a read index, which is requested after the last of them. */
+    private synchronized CompletableFuture<Long> nextReadIndex() {
+        if (!requesting) {
+            try {
+                pool.execute(this::requestAll);
+            } catch (RejectedExecutionException closing) {
+                return CompletableFuture.failedFuture(new NotLeaderException(id + ": the node is stopping"));
+            }
+            requesting = true;
+        }
+        if (next == null) {
+            next = new CompletableFuture<>();
+        }
+        return next;
+    }
+
+    private void requestAll() {
+        for (CompletableFuture<Long> shared = take(); shared != null; shared = take()) {
+            request(shared);
+        }
+    }
+
+    private synchronized @Nullable CompletableFuture<Long> take() {
+        CompletableFuture<Long> taken = next;
+        next = null;
+        requesting = taken != null;
+        return taken;
+    }
+
+    private void request(CompletableFuture<Long> shared) {
+        try {
+            var unused = readIndex.get().whenComplete((index, failure) -> {
+                if (failure == null) {
+                    shared.complete(index);
+                } else {
+                    shared.completeExceptionally(failure);
+                }
+            });
+        } catch (RuntimeException e) {
+            shared.completeExceptionally(new NotLeaderException(id + ": " + e.getMessage()));
+        }
+    }
+
+    /** Completes a read barrier behind the delivery of the entry at its index. */
     private final class Barrier implements Delivery.Call {
-        private final CompletableFuture<Void> barrier;
+        private final long index;
+        private final CompletableFuture<Void> done;
         private final BooleanSupplier still;
 
-        Barrier(CompletableFuture<Void> barrier, BooleanSupplier still) {
-            this.barrier = barrier;
+        Barrier(long index, CompletableFuture<Void> done, BooleanSupplier still) {
+            this.index = index;
+            this.done = done;
             this.still = still;
+        }
+
+        void await() {
+            waiting.add(this);
+            var unused = done.whenComplete((nothing, failure) -> waiting.remove(this));
+            releaseIfApplied();
+        }
+
+        void releaseIfApplied() {
+            if (index <= appliedIndex.getAsLong() && waiting.remove(this)) {
+                delivery.post(this);
+            }
         }
 
         @Override
         public void make() {
             if (still.getAsBoolean()) {
-                barrier.complete(null);
+                done.complete(null);
             } else {
                 dropped();
             }
@@ -98,7 +176,7 @@ final class ReadBarriers {
 
         @Override
         public void dropped() {
-            barrier.completeExceptionally(new NotLeaderException(id + ": leadership was lost during the read"));
+            done.completeExceptionally(new NotLeaderException(id + ": leadership was lost during the read"));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.transport.CommitProgress;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -7,23 +8,22 @@ import java.util.function.LongSupplier;
 /** A replica's progress, for commit notices. Thread-safe. */
 final class ReplicaCommits implements CommitProgress {
     private final LongSupplier committedIndex;
-    private final LongSupplier storedIndex;
+    private final GroupLog log;
     private final LongPredicate leadsInTerm;
     private final boolean toleratesDelay;
     private volatile long urgentIndex;
 
     /** @param leadsInTerm must be false before this replica takes a commit index from a later leader */
-    ReplicaCommits(
-            LongSupplier committedIndex, LongSupplier storedIndex, LongPredicate leadsInTerm, boolean toleratesDelay) {
+    ReplicaCommits(LongSupplier committedIndex, GroupLog log, LongPredicate leadsInTerm, boolean toleratesDelay) {
         this.committedIndex = committedIndex;
-        this.storedIndex = storedIndex;
+        this.log = log;
         this.leadsInTerm = leadsInTerm;
         this.toleratesDelay = toleratesDelay;
     }
 
     /** The notices for the entries stored so far are not to be delayed. */
     void hurry() {
-        urgentIndex = storedIndex.getAsLong();
+        urgentIndex = log.lastIndex();
     }
 
     @Override
@@ -38,7 +38,7 @@ final class ReplicaCommits implements CommitProgress {
     }
 
     @Override
-    public boolean hasStored(long index) {
-        return storedIndex.getAsLong() >= index;
+    public boolean hasStored(long term, long index) {
+        return log.term(index) == term || index < log.firstIndex();
     }
 }

@@ -14,11 +14,11 @@ import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.SegmentList;
 import io.raftmq.store.transport.JraftPatches;
 import io.raftmq.store.transport.ReplicatorReads;
+import io.raftmq.store.transport.liveness.Quorum;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,14 +41,16 @@ final class ReplicaLogManager extends LogManagerImpl {
     private final LogCacheBudget budget;
     private final DivergenceCheck divergence;
     private final Candidacy candidacy;
-    private final LongConsumer evicting;
+    private final StepExecutor whereabouts;
     private final BooleanSupplier replayWaits;
     private final BooleanSupplier trimmed;
     private final Runnable appended;
+    private final Runnable applied;
     private final SegmentList<LogEntry> cache;
     private final Lock writeLock;
 
     private volatile @Nullable FSMCaller applier;
+    private volatile Quorum quorum;
     private volatile long appliedIndex;
     private volatile LogId appliedId = new LogId();
 
@@ -69,10 +71,11 @@ final class ReplicaLogManager extends LogManagerImpl {
     private int stalledSamples;
 
     /**
-     * @param evicting told the last index of entries that are about to be evicted: applying them will read the disk
+     * @param initial the quorum until the log has a configuration
      * @param replayWaits whether the state machine waits for a repair, and so makes no room
      * @param trimmed whether any entry has been trimmed
      * @param appended told when entries have entered the cache
+     * @param applied told when entries have been passed on to be applied
      */
     @SuppressWarnings("unchecked")
     ReplicaLogManager(
@@ -80,15 +83,19 @@ final class ReplicaLogManager extends LogManagerImpl {
             LogCacheBudget budget,
             DivergenceCheck divergence,
             Candidacy candidacy,
-            LongConsumer evicting,
+            Quorum initial,
+            StepExecutor whereabouts,
             BooleanSupplier replayWaits,
             BooleanSupplier trimmed,
-            Runnable appended) {
+            Runnable appended,
+            Runnable applied) {
         this.node = node;
         this.budget = budget;
         this.divergence = divergence;
         this.candidacy = candidacy;
-        this.evicting = evicting;
+        this.quorum = initial;
+        this.whereabouts = whereabouts;
+        this.applied = applied;
         this.replayWaits = replayWaits;
         this.trimmed = trimmed;
         this.appended = appended;
@@ -120,9 +127,18 @@ final class ReplicaLogManager extends LogManagerImpl {
         return super.init(options);
     }
 
+    /** Of the configuration that JRaft acts on. */
+    Quorum quorum() {
+        return quorum;
+    }
+
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public ConfigurationEntry checkAndSetConfiguration(ConfigurationEntry current) {
         ConfigurationEntry effective = candidacy.effective(current, super.checkAndSetConfiguration(current), this);
+        if (effective != current) {
+            quorum = Quorum.of(effective);
+        }
         if (current != null && node.getNodeState() == State.STATE_UNINITIALIZED) {
             boolean ownQuorum = effective.isStable()
                     && effective.getConf().contains(node.getNodeId().getPeerId());
@@ -153,15 +169,19 @@ final class ReplicaLogManager extends LogManagerImpl {
     /** Appends and heartbeats mostly ask for the last applied entry, which has left the cache and is never overwritten. */
     @Override
     public long getTerm(long index) {
-        LogId applied = appliedId;
-        return index == applied.getIndex() && applied.getTerm() > 0 && index >= super.getFirstLogIndex()
-                ? applied.getTerm()
+        LogId last = appliedId;
+        return index == last.getIndex() && last.getTerm() > 0 && index >= super.getFirstLogIndex()
+                ? last.getTerm()
                 : super.getTerm(index);
     }
 
     @Override
     public @Nullable LogEntry getEntry(long index) {
-        return index == 1 && trimmed.getAsBoolean() && ReplicatorReads.isReading() ? null : super.getEntry(index);
+        if (index == 1 && trimmed.getAsBoolean() && ReplicatorReads.isReading()) {
+            return null;
+        }
+        LogEntry entry = super.getEntry(index);
+        return entry instanceof UnreadEntry unread && whereabouts.mayWait() ? unread.load() : entry;
     }
 
     @Override
@@ -196,11 +216,12 @@ final class ReplicaLogManager extends LogManagerImpl {
     }
 
     @Override
-    public void setAppliedId(LogId applied) {
-        appliedIndex = Math.max(appliedIndex, applied.getIndex());
-        appliedId = applied;
-        super.setAppliedId(applied);
+    public void setAppliedId(LogId last) {
+        appliedIndex = Math.max(appliedIndex, last.getIndex());
+        appliedId = last;
+        super.setAppliedId(last);
         count();
+        applied.run();
     }
 
     /** Applies backpressure only while the disk or the state machine will make room. */
@@ -226,6 +247,12 @@ final class ReplicaLogManager extends LogManagerImpl {
     /** The last index that was passed on to be applied, and so is committed. */
     long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** As {@link #appliedIndex}, including what the node started with and what a snapshot has brought. */
+    long lastAppliedIndex() {
+        FSMCaller caller = applier;
+        return caller == null ? 0 : caller.getLastAppliedIndex();
     }
 
     boolean holdsEntries() {
@@ -277,7 +304,7 @@ final class ReplicaLogManager extends LogManagerImpl {
             long index = last.getIndex();
             LogEntry cached = getEntryFromMemory(index);
             if (cached != null && cached.getId() == last) {
-                evicting.accept(index);
+                whereabouts.evicted(index);
                 cache.removeFromFirstWhen(entry -> entry.getId().getIndex() <= index);
             }
         } finally {

@@ -28,6 +28,7 @@ import io.raftmq.store.state.RocksGroupState;
 import io.raftmq.store.state.RocksStateSnapshot;
 import io.raftmq.store.transport.RaftNodeOptions;
 import io.raftmq.store.transport.liveness.DiskHealth;
+import io.raftmq.store.transport.liveness.Quorum;
 import io.raftmq.store.transport.net.NodeAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -82,6 +83,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     private final ActiveGroups<HostedGroup> active;
     private final ActiveGroups<HostedGroup> appending;
     private final ReplicaCommits commits;
+    private final StartIndexes start;
     private final Runnable onStop;
     private final AtomicBoolean quarantined = new AtomicBoolean();
     private final AtomicBoolean stopped = new AtomicBoolean();
@@ -109,11 +111,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         DiskHealth disks = host.transport().liveness().disks();
         this.slowVotes = new SlowVotes(() -> disks.own().worstMillis(), System::nanoTime);
         this.whereabouts = new StepExecutor(options.loop(), host.pool(), slowVotes::mayHoldLock);
-        this.delivery = new Delivery(
-                options.syncBeforeAck() ? log::syncedIndex : log::lastIndex,
-                whereabouts,
-                whereabouts::mayWait,
-                this::deliveryFailed);
+        this.delivery = new Delivery(this::isOnDisk, whereabouts, whereabouts::mayWait, this::deliveryFailed);
         this.history = ConfigurationHistory.load(host.state(), options.id(), log, mark);
         this.membership = new CommittedMembership(
                 history,
@@ -149,16 +147,20 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 host.logCache(),
                 divergence,
                 candidacy,
-                whereabouts::evicted,
+                Quorum.of(Peers.toJraft(options.initialVoters())),
+                whereabouts,
                 reads::replayWaits,
                 () -> snapshots.mark().index() > 0,
-                () -> appending.wake(this));
+                () -> appending.wake(this),
+                this::applied);
         this.unconfirmed = new UnconfirmedEntries(state, log, snapshots::mark, logManager::appliedIndex);
         this.commits = new ReplicaCommits(
                 logManager::appliedIndex,
-                log::lastIndex,
+                log,
                 term -> votes.storedTerm() == term && node.getNodeState() == State.STATE_LEADER && inAction(),
                 listener.toleratesLateCommits());
+        this.start = new StartIndexes(
+                mark, StartCheck.committedInLog(state, mark, log), log.firstIndex(), votes::storedTerm);
         GroupServices services = new GroupServices(storage, votes, snapshots, logManager);
         GroupStateMachine stateMachine = new GroupStateMachine(
                 this,
@@ -174,6 +176,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         nodeOptions.stepsRun(whereabouts, this::isAtHand);
         nodeOptions.lacksRoom(this::lacksRoom);
         nodeOptions.gate(this::refusal);
+        nodeOptions.quorum(logManager::quorum);
         nodeOptions.trimmedUpTo(() -> snapshots.mark().index());
         if (!options.id().equals(GroupId.METADATA)) {
             nodeOptions.copies(new CopyRequests(Peers.toJraft(self), history, admission));
@@ -185,9 +188,16 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.life = new NodeLife(node, nodeOptions);
         ProposalBudget budget = new ProposalBudget(host.options().groups().unappliedBytes());
         this.proposals = new Proposals(options.id(), node, leadership, budget, host.counters());
-        this.barriers = new ReadBarriers(options.id(), node, leadership, delivery, host.transport()::slackMillis);
-        this.successors =
-                new Successors(options.id(), host, log, storage.tail(), node, nodeOptions, leadership, membership);
+        this.barriers = new ReadBarriers(
+                options.id(),
+                () -> nodeOptions.readIndex().find(timeoutSlackMillis()),
+                logManager::lastAppliedIndex,
+                leadership,
+                delivery,
+                host.pool(),
+                this::timeoutSlackMillis);
+        this.successors = new Successors(
+                options.id(), host, log, storage.tail(), node, nodeOptions, leadership, membership, logManager::quorum);
         this.trimmer = new Trimmer(
                 options.id(),
                 node,
@@ -205,7 +215,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
     void run() {
         JraftPools.register(options.id(), self());
         reads.start();
-        membership.committedUpTo(Math.min(state.appliedIndex(), log.lastIndex()));
+        membership.committedUpTo(start.committedIndex());
         try {
             new Rings(
                             whereabouts,
@@ -225,10 +235,22 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
             throw new IllegalStateException(
                     "JRaft does not use RaftMQ's log manager: this JRaft version is not supported");
         }
+        start.verify(logManager.getFirstLogIndex(), logManager.lastAppliedIndex(), nodeOptions.commitIndex());
         configurationChanged();
     }
 
+    private void applied() {
+        barriers.applied();
+    }
+
+    /** The term is read first: once it matches, the truncation that made room for the entry has lowered the fsynced index. */
+    private boolean isOnDisk(long index, long term) {
+        return (log.term(index) == term && (!options.syncBeforeAck() || index <= log.syncedIndex()))
+                || index < log.firstIndex();
+    }
+
     private @Nullable String refusal(Message request) {
+        start.requestArrived();
         if (quarantined.get() || (request instanceof AppendEntriesRequest append && !divergence.accepts(append))) {
             return "this replica is quarantined";
         }

@@ -8,12 +8,14 @@ import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.transport.RaftNodeOptions;
+import io.raftmq.store.transport.liveness.Quorum;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /** Who may lead after this replica: how far its peers are behind, and which of them it hands leadership to. */
 final class Successors {
@@ -28,6 +30,7 @@ final class Successors {
     private final RaftNodeOptions nodeOptions;
     private final Leadership leadership;
     private final CommittedMembership membership;
+    private final Supplier<Quorum> quorum;
     private final AtomicBoolean leaving = new AtomicBoolean();
 
     /** The log's last index at the sample before the latest. */
@@ -44,7 +47,9 @@ final class Successors {
             Node node,
             RaftNodeOptions nodeOptions,
             Leadership leadership,
-            CommittedMembership membership) {
+            CommittedMembership membership,
+            Supplier<Quorum> quorum) {
+        this.quorum = quorum;
         this.id = id;
         this.host = host;
         this.log = log;
@@ -107,7 +112,7 @@ final class Successors {
         List<PeerAddress> ahead = voters.stream()
                 .filter(peer -> nodeOptions.nextIndex(Peers.toJraft(peer)).orElse(0) > unwritten && isReachable(peer))
                 .toList();
-        if (ahead.size() > voters.size() / 2) {
+        if (quorum.get().isMetBy(voter -> ahead.contains(Peers.fromJraft(voter)))) {
             transferToHolder(ahead.get(id.partition() % ahead.size()), unwritten);
         }
     }

@@ -14,11 +14,6 @@ import org.jspecify.annotations.Nullable;
  * in only to learn its term, and on a loop nothing may wait for the disk. Whoever asks for more does wait.
  */
 final class UnreadEntry extends LogEntry {
-    private static final String TERM_LOOKUP = "getTermFromLogStorage";
-
-    /** That method, the log's, and {@link #wouldDo}. */
-    private static final int FRAMES = 3;
-
     private final Supplier<@Nullable LogEntry> disk;
     private @Nullable LogEntry read;
 
@@ -28,15 +23,10 @@ final class UnreadEntry extends LogEntry {
         this.disk = disk;
     }
 
-    /**
-     * Whether JRaft asks the log only for a term, as both sides of each heartbeat do. Nothing but the caller tells that, and a look at it
-     * costs far less than a read. Who wants the bytes must not get an unread entry where it can be helped: JRaft copes with an entry that
-     * is missing, but not with one that throws.
-     */
-    static boolean wouldDo() {
-        return StackWalker.getInstance()
-                .walk(stack -> stack.limit(FRAMES)
-                        .anyMatch(frame -> frame.getMethodName().equals(TERM_LOOKUP)));
+    /** The entry itself, or null if it cannot be read: JRaft copes with an entry that is missing, but not with one that throws. */
+    @Nullable
+    LogEntry load() {
+        return disk.get();
     }
 
     private LogEntry read() {

@@ -8,8 +8,8 @@ import org.rocksdb.WriteBatch;
 
 /**
  * A state that arrives from a peer: it fills a new generation beside the current one, which is replaced in one write
- * when all of it is there. A crash on the way leaves the old state; the half-filled generation is cleared by the next
- * import.
+ * when all of it is there. A crash on the way leaves the old state; the half-filled generation is cleared at the next
+ * start.
  */
 public final class StateImport implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;

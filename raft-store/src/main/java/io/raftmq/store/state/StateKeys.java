@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
  *
  * <pre>
  * 0 "format"                                  format version of the whole database
+ * 0 "marker." name                            a one-time step that this node has taken
  * 1 topicUid:8 partition:4                    the group's current generation
  * 2 topicUid:8 partition:4 kind:1 index:8     this replica's own records (snapshot metadata, memberships)
  * 3 topicUid:8 partition:4 generation:4 0     the applied (index, term)
@@ -28,6 +29,10 @@ final class StateKeys {
     private static final int GROUP_END = 13;
 
     private StateKeys() {}
+
+    static byte[] marker(String name) {
+        return ("\0marker." + name).getBytes(StandardCharsets.US_ASCII);
+    }
 
     static byte[] ofTopic(byte space, long topicUid) {
         return ByteBuffer.allocate(1 + Long.BYTES).put(space).putLong(topicUid).array();

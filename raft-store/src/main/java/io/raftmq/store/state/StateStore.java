@@ -117,6 +117,20 @@ public final class StateStore implements AutoCloseable {
         flush();
     }
 
+    public boolean hasMarker(String name) {
+        return database.get(StateKeys.marker(name)) != null;
+    }
+
+    /** Notes that this node has taken a one-time step; on disk with the next flush. */
+    public void writeMarker(String name) {
+        try (WriteBatch batch = new WriteBatch()) {
+            batch.put(StateKeys.marker(name), new byte[0]);
+            database.write(batch);
+        } catch (RocksDBException e) {
+            throw new StateException("the marker " + name + " could not be written", e);
+        }
+    }
+
     /** Writes local records; on disk with the next flush. */
     public void writeLocal(GroupId id, Consumer<LocalChanges> changes) {
         try (WriteBatch batch = new WriteBatch()) {
@@ -227,9 +241,31 @@ public final class StateStore implements AutoCloseable {
                 value == null ? FIRST_GENERATION : ByteBuffer.wrap(value).getInt();
         if (value == null) {
             writeGeneration(id, generation);
+        } else {
+            if (generation > FIRST_GENERATION) {
+                deleteIfPresent(id, StateKeys.generation(id, FIRST_GENERATION), StateKeys.generation(id, generation));
+            }
+            deleteIfPresent(id, StateKeys.generation(id, generation + 1), StateKeys.afterGroup(StateKeys.STATE, id));
         }
         return new RocksGroupState(
                 database, id, generation, Applied.decoded(database.get(StateKeys.applied(id, generation))));
+    }
+
+    /** A crash in an import leaves the state that it replaced, or a part of the new one. */
+    private void deleteIfPresent(GroupId id, byte[] from, byte[] to) {
+        boolean[] found = new boolean[1];
+        new RangeReader(database, () -> new byte[0], null).scan(from, to, (key, value) -> {
+            found[0] = true;
+            return false;
+        });
+        if (found[0]) {
+            try (WriteBatch batch = new WriteBatch()) {
+                batch.deleteRange(from, to);
+                database.write(batch);
+            } catch (RocksDBException e) {
+                throw new StateException(id + ": what an import left could not be deleted", e);
+            }
+        }
     }
 
     private void writeGeneration(GroupId id, int generation) {

@@ -122,7 +122,7 @@ final class AppendEntriesHandler {
         }
         CommitProgress progress = options.commitProgress();
         if (progress == null
-                || !progress.hasStored(notice.index())
+                || !progress.hasStored(notice.term(), notice.index())
                 || options.gate().refusal(heartbeat) != null) {
             return false;
         }

@@ -8,6 +8,6 @@ public interface CommitProgress {
     /** Whether a busy node may delay the notice for this entry. */
     boolean mayBeLate(long index);
 
-    /** Whether this replica's log has stored an entry at {@code index}. */
-    boolean hasStored(long index);
+    /** Whether this replica's log has stored the entry of {@code term} at {@code index}. */
+    boolean hasStored(long term, long index);
 }

@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
-import io.raftmq.store.transport.liveness.TermConfirmation.Verdict;
+import io.raftmq.store.transport.liveness.QuorumRound.Verdict;
 import java.util.function.Consumer;
 
 /** Sends a leader's heartbeat when there is a reason, besides those that JRaft sends by its clock. */
@@ -32,8 +32,8 @@ final class Heartbeats {
         return true;
     }
 
-    /** Sends one, and tells what the voter says of this leader's term. */
-    static void checkTerm(ReplicatorGroup replicators, PeerId voter, Consumer<Verdict> then) {
+    /** Sends one, and tells what the voter says of the leader of {@code term}. */
+    static void checkTerm(ReplicatorGroup replicators, PeerId voter, long term, Consumer<Verdict> then) {
         replicators.sendHeartbeat(voter, new RpcResponseClosureAdapter<AppendEntriesResponse>() {
             @Override
             public void run(Status status) {
@@ -41,9 +41,8 @@ final class Heartbeats {
                     then.accept(Verdict.NO_RESPONSE);
                     return;
                 }
-                // A voter that only lacks entries says where its log ends.
-                boolean accepted = getResponse().getSuccess() || getResponse().hasLastLogIndex();
-                then.accept(accepted ? Verdict.ACCEPTED : Verdict.LATER_TERM);
+                // A voter that only lacks entries refuses the heartbeat, but accepts the term.
+                then.accept(getResponse().getTerm() == term ? Verdict.ACCEPTED : Verdict.LATER_TERM);
             }
         });
     }

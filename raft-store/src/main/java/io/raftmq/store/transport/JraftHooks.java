@@ -35,7 +35,6 @@ public final class JraftHooks {
             "io.raftmq.store.raft.ReplicaLogManager",
             "io.raftmq.store.transport.ElectionTimers",
             "io.raftmq.store.transport.JraftPatches",
-            "io.raftmq.store.transport.PayloadBypass",
             "io.raftmq.store.transport.PreVotes",
             "io.raftmq.store.transport.StandbyReplicator");
 

@@ -1,9 +1,12 @@
 package io.raftmq.store.transport;
 
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
+import com.alipay.sofa.jraft.core.ReplicatorGroupImpl;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.reflect.Field;
@@ -29,10 +32,9 @@ public final class JraftPatches {
     private static final Field READ_SCANNER = field(ReadOnlyServiceImpl.class, "scheduledExecutorService");
     private static final Field CALLBACKS = field(AbstractClientService.class, "rpcExecutor");
 
-    /**
-     * Overlooked is only a barrier that waits while a follower takes in a fetched state: nobody tells it that this applied what it
-     * waits for. It times out long before that thread would look, and its caller asks again.
-     */
+    private static final Field COMMON_OPTIONS = field(ReplicatorGroupImpl.class, "commonOptions");
+
+    /** JRaft's read barriers are not used (see {@link ReadIndex}), so there is none to overlook. */
     private static final ScheduledExecutorService NO_SCANNER = dropsAll();
 
     private JraftPatches() {}
@@ -83,6 +85,15 @@ public final class JraftPatches {
                     new LinkedBlockingQueue<>(CALLBACKS_WAITING),
                     new DefaultThreadFactory("raft-callbacks", true));
             CALLBACKS.set(((NodeImpl) node).getRpcService(), callbacks);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** What the replicators of a group share: the leader's term, its log and its commit index. */
+    static ReplicatorOptions commonOptions(ReplicatorGroup replicators) {
+        try {
+            return (ReplicatorOptions) COMMON_OPTIONS.get(replicators);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }

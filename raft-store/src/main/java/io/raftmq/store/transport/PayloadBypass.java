@@ -1,11 +1,9 @@
 package io.raftmq.store.transport;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
-import com.alipay.sofa.jraft.core.ReplicatorGroupImpl;
 import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.storage.LogManager;
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -18,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * that log, and the payloads are {@link HeldPayloads held} by the thread meanwhile.
  */
 final class PayloadBypass implements InvocationHandler {
-    private static final Field COMMON_OPTIONS = JraftPatches.field(ReplicatorGroupImpl.class, "commonOptions");
     private static final ThreadLocal<HeldPayloads> HELD = ThreadLocal.withInitial(HeldPayloads::new);
 
     private final LogManager log;
@@ -31,12 +28,8 @@ final class PayloadBypass implements InvocationHandler {
 
     /** For the replicators that {@code group} starts from now on; any that it has already go on copying. */
     static void install(ReplicatorGroup group, int enoughBytes) {
-        try {
-            ReplicatorOptions options = (ReplicatorOptions) COMMON_OPTIONS.get(group);
-            options.setLogManager(viewOf(options.getLogManager(), enoughBytes));
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
+        ReplicatorOptions options = JraftPatches.commonOptions(group);
+        options.setLogManager(viewOf(options.getLogManager(), enoughBytes));
     }
 
     /** @param enoughBytes a request that has so many takes no further entry: JRaft's own bound, which counts only what it copies */

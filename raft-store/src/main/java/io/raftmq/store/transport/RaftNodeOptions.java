@@ -13,15 +13,18 @@ import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.Message;
 import io.raftmq.store.LeaderStatus;
 import io.raftmq.store.transport.liveness.FirableTimers;
+import io.raftmq.store.transport.liveness.Quorum;
 import io.raftmq.store.transport.liveness.ReplicaElections;
 import io.raftmq.store.transport.liveness.TermConfirmation;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +68,9 @@ public final class RaftNodeOptions extends NodeOptions {
     private volatile @Nullable Node node;
     private volatile @Nullable ReplicaElections elections;
     private volatile @Nullable TermConfirmation confirmation;
+    private volatile @Nullable ReadIndex readIndex;
+    private volatile @Nullable Supplier<Quorum> quorum;
+    private final AtomicBoolean installing = new AtomicBoolean();
     private volatile @Nullable PeerId firstLeader;
     private volatile @Nullable Executor steps;
     private volatile LongPredicate remembers = index -> false;
@@ -123,6 +129,36 @@ public final class RaftNodeOptions extends NodeOptions {
 
     long trimmedUpTo() {
         return trimmedUpTo.getAsLong();
+    }
+
+    /** Tells the quorum of the node's latest configuration, without blocking. Only a group whose voters never change may omit it. */
+    public void quorum(Supplier<Quorum> latest) {
+        quorum = latest;
+    }
+
+    boolean hasStarted() {
+        return readIndex != null;
+    }
+
+    /** @throws IllegalStateException before the node has started */
+    public ReadIndex readIndex() {
+        ReadIndex started = readIndex;
+        if (started == null) {
+            throw new IllegalStateException("this replica has not started");
+        }
+        return started;
+    }
+
+    /** Set while the node handles an InstallSnapshot request. */
+    AtomicBoolean installing() {
+        return installing;
+    }
+
+    /** JRaft's commit index, which its state machine learns a little later. */
+    public long commitIndex() {
+        return JraftPatches.commonOptions(Objects.requireNonNull(replicators))
+                .getBallotBox()
+                .getLastCommittedIndex();
     }
 
     /** Sets what may refuse requests to the node. */
@@ -253,9 +289,12 @@ public final class RaftNodeOptions extends NodeOptions {
         JraftPatches.cut(node);
         PayloadBypass.install(
                 Objects.requireNonNull(replicators), getRaftOptions().getMaxBodySize());
+        Quorum initial = Quorum.of(getInitialConf().getPeers());
+        Supplier<Quorum> latest = Objects.requireNonNullElse(quorum, () -> initial);
+        readIndex = new ReadIndex(node, Objects.requireNonNull(replicators), latest);
         if (quiet) {
             FirableTimers.require(node.getNodeId().toString());
-            elections = transport.direct(node, getInitialConf().getPeers(), firstLeader, goesFirst, this::showLeader);
+            elections = transport.direct(node, latest, firstLeader, goesFirst, this::showLeader);
             confirmation = transport.confirmAfterPauses(node, elections, Objects.requireNonNull(replicators));
         }
     }

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -14,6 +15,7 @@ import io.raftmq.store.threads.Periodic;
 import io.raftmq.store.transport.liveness.ElectionDirector;
 import io.raftmq.store.transport.liveness.NodeLiveness;
 import io.raftmq.store.transport.liveness.Overload;
+import io.raftmq.store.transport.liveness.Quorum;
 import io.raftmq.store.transport.liveness.ReplicaElections;
 import io.raftmq.store.transport.liveness.TermConfirmation;
 import io.raftmq.store.transport.liveness.TimeoutScale;
@@ -23,7 +25,6 @@ import io.raftmq.store.transport.net.Reply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,6 +35,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -226,16 +228,20 @@ public final class RaftTransport implements AutoCloseable {
 
     ReplicaElections direct(
             Node node,
-            Collection<PeerId> voters,
+            Supplier<Quorum> quorum,
             @Nullable PeerId firstLeader,
             boolean goesFirst,
             Consumer<String> showLeader) {
-        return elections.add(node, voters, firstLeader, goesFirst, showLeader);
+        return elections.add(node, quorum, firstLeader, goesFirst, showLeader);
     }
 
     TermConfirmation confirmAfterPauses(Node node, ReplicaElections replica, ReplicatorGroup replicators) {
+        ReplicatorOptions leader = JraftPatches.commonOptions(replicators);
         return elections.confirmAfterPauses(
-                node, replica, liveness::pauses, (voter, then) -> Heartbeats.checkTerm(replicators, voter, then));
+                node,
+                replica,
+                liveness::pauses,
+                (voter, then) -> Heartbeats.checkTerm(replicators, voter, leader.getTerm(), then));
     }
 
     void leaderWanted(ReplicaElections replica) {

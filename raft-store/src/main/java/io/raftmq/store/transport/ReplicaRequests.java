@@ -2,6 +2,7 @@ package io.raftmq.store.transport;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
@@ -10,12 +11,15 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseFactory;
 import com.google.protobuf.Message;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -77,8 +81,50 @@ final class ReplicaRequests<T extends Message> implements RpcProcessor<T> {
                 InstallSnapshotResponse.getDefaultInstance(),
                 InstallSnapshotRequest::getGroupId,
                 InstallSnapshotRequest::getPeerId,
-                (node, request, done) ->
-                        ((RaftServerService) node).handleInstallSnapshot(unlessApplied(node, request), done));
+                ReplicaRequests::installAlone);
+    }
+
+    static RpcProcessor<ReadIndexRequest> readIndex() {
+        return new ReplicaRequests<>(
+                ReadIndexRequest.class,
+                ReadIndexResponse.getDefaultInstance(),
+                ReadIndexRequest::getGroupId,
+                ReadIndexRequest::getPeerId,
+                (node, request, done) -> {
+                    if (node.getOptions() instanceof RaftNodeOptions options && options.hasStarted()) {
+                        options.readIndex().serve(request, done);
+                    } else {
+                        done.run(new Status(RaftError.EPERM, "this replica has not started"));
+                    }
+                    return null;
+                });
+    }
+
+    /** JRaft lets a second request take over a running install, and then both threads use its copier. So the second is refused. */
+    private static @Nullable Message installAlone(Node node, InstallSnapshotRequest request, RpcRequestClosure done) {
+        InstallSnapshotResponse responseType = InstallSnapshotResponse.getDefaultInstance();
+        AtomicBoolean installing = ((RaftNodeOptions) node.getOptions()).installing();
+        if (!installing.compareAndSet(false, true)) {
+            return RESPONSES.newResponse(responseType, RaftError.EBUSY, "another snapshot is being installed");
+        }
+        boolean respondsLater = false;
+        try {
+            Message response = ((RaftServerService) node)
+                    .handleInstallSnapshot(
+                            unlessApplied(node, request), new RpcRequestClosure(done.getRpcCtx(), responseType) {
+                                @Override
+                                public void sendResponse(Message later) {
+                                    installing.set(false);
+                                    super.sendResponse(later);
+                                }
+                            });
+            respondsLater = response == null;
+            return response;
+        } finally {
+            if (!respondsLater) {
+                installing.set(false);
+            }
+        }
     }
 
     /**
@@ -101,7 +147,7 @@ final class ReplicaRequests<T extends Message> implements RpcProcessor<T> {
 
     /** The error response if the replica's gate refuses the request, else null. */
     static @Nullable Message refusal(Node node, Message request, Message responseType) {
-        String why = node.getOptions() instanceof RaftNodeOptions options
+        String why = node.getOptions() instanceof RaftNodeOptions options && !(request instanceof ReadIndexRequest)
                 ? options.gate().refusal(request)
                 : null;
         return why == null ? null : RESPONSES.newResponse(responseType, RaftError.EBUSY, "%s", why);

@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.google.protobuf.Message;
 import io.raftmq.store.transport.frame.Frame;
 import io.raftmq.store.transport.frame.FrameCodec;
@@ -49,7 +48,7 @@ final class RequestDispatcher implements RequestSink {
         route(MessageType.PING, new PingRequestProcessor(lanes.urgent), lanes.urgent);
         route(MessageType.REQUEST_VOTE, ReplicaRequests.votes(), lanes.votes);
         route(MessageType.TIMEOUT_NOW, ReplicaRequests.timeoutNow(), lanes.votes);
-        route(MessageType.READ_INDEX, new ReadIndexRequestProcessor(lanes.urgent), lanes.urgent);
+        route(MessageType.READ_INDEX, ReplicaRequests.readIndex(), lanes.urgent);
         route(MessageType.GET_FILE, new GetFileRequestProcessor(lanes.files), lanes.files);
         route(MessageType.INSTALL_SNAPSHOT, ReplicaRequests.snapshots(), lanes.snapshots);
     }

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -136,6 +137,9 @@ final class TransportRpcClient implements RpcClient {
             if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !givesVote(response)) {
                 refused();
             }
+            if (request instanceof InstallSnapshotRequest install && response != null && !installed(response)) {
+                showLeader(install.getPeerId()); // a new replica refuses snapshots until it has had a heartbeat
+            }
             if (deposes(request, response)) {
                 completeLater(
                         to, to.electionsLane(), () -> complete(to, endpoint, request, callback, response, failure));
@@ -231,9 +235,8 @@ final class TransportRpcClient implements RpcClient {
         return (response, failure) -> {
             RaftNodeOptions node = options;
             StandbyReplicator standby = node == null ? null : node.standby(PeerId.parsePeer(peer));
-            if (node != null && standby != null && response != null && request instanceof InstallSnapshotRequest) {
+            if (standby != null && response != null && request instanceof InstallSnapshotRequest) {
                 standby.beforeSnapshotResponse();
-                node.showLeader(peer); // a new replica refuses snapshots until it has had a heartbeat
             }
             reply.complete(response, failure);
             if (standby != null) {
@@ -270,6 +273,17 @@ final class TransportRpcClient implements RpcClient {
 
     private static boolean givesVote(@Nullable Message response) {
         return response instanceof RequestVoteResponse answer && answer.getGranted();
+    }
+
+    private static boolean installed(Message response) {
+        return response instanceof InstallSnapshotResponse answer && answer.getSuccess();
+    }
+
+    private void showLeader(String follower) {
+        RaftNodeOptions node = options;
+        if (node != null) {
+            node.showLeader(follower);
+        }
     }
 
     private void refused() {

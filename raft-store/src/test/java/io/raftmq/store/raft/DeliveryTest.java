@@ -20,7 +20,8 @@ class DeliveryTest {
     private final ExecutorService pool = Executors.newCachedThreadPool();
     private final AtomicLong onDisk = new AtomicLong();
     private final List<RuntimeException> broken = new ArrayList<>();
-    private final Delivery delivery = new Delivery(onDisk::get, Rings.on(pool), () -> true, broken::add);
+    private final Delivery delivery =
+            new Delivery((index, term) -> index <= onDisk.get(), Rings.on(pool), () -> true, broken::add);
     private final List<String> made = Collections.synchronizedList(new ArrayList<>());
 
     @AfterEach
@@ -31,14 +32,14 @@ class DeliveryTest {
     @Test
     void aCallBehindNothingIsMadeAtOnceOnTheAddersThread() {
         Thread[] on = new Thread[1];
-        delivery.add(0, () -> on[0] = Thread.currentThread());
+        delivery.add(() -> on[0] = Thread.currentThread());
         assertThat(on[0]).isSameAs(Thread.currentThread());
     }
 
     @Test
     void nothingIsToldOfWhatIsNotOnDiskAndTheOrderHolds() {
-        delivery.add(5, () -> made.add("entries to 5"));
-        delivery.add(0, () -> made.add("leader"));
+        delivery.add(5, 1, () -> made.add("entries to 5"));
+        delivery.add(() -> made.add("leader"));
         delivery.post(() -> made.add("posted"));
         onDisk.set(4);
         delivery.logAdvanced();
@@ -52,7 +53,7 @@ class DeliveryTest {
     @Test
     void anAdderNeverWaitsForTheDiskHoweverLongTheLine() {
         for (int i = 0; i < 10_000; i++) {
-            delivery.add(1, () -> made.add("x"));
+            delivery.add(1, 1, () -> made.add("x"));
         }
         assertThat(made).isEmpty();
         onDisk.set(1);
@@ -72,7 +73,7 @@ class DeliveryTest {
         AtomicLong added = new AtomicLong();
         pool.execute(() -> {
             for (int i = 0; i < 1_000; i++) {
-                delivery.add(0, () -> made.add("x"));
+                delivery.add(() -> made.add("x"));
                 added.incrementAndGet();
             }
         });
@@ -84,7 +85,7 @@ class DeliveryTest {
     @Test
     void whatWaitsIsDroppedAtTheCloseAndTheLastCallIsMade() {
         List<String> dropped = new ArrayList<>();
-        delivery.add(9, new Delivery.Call() {
+        delivery.add(9, 1, new Delivery.Call() {
             @Override
             public void make() {
                 made.add("never");
@@ -97,14 +98,14 @@ class DeliveryTest {
         });
         delivery.closeAfter(() -> made.add("quarantined"));
         Await.until("the last call", () -> made.contains("quarantined"));
-        delivery.add(0, () -> made.add("too late"));
+        delivery.add(() -> made.add("too late"));
         assertThat(dropped).containsExactly("entries");
         assertThat(made).containsExactly("quarantined");
     }
 
     @Test
     void aListenerThatThrowsIsReported() {
-        delivery.add(0, () -> {
+        delivery.add(() -> {
             throw new IllegalStateException("broken");
         });
         assertThat(broken).singleElement().satisfies(e -> assertThat(e).hasMessage("broken"));
@@ -116,7 +117,7 @@ class DeliveryTest {
         List<Integer> order = new ArrayList<>();
         for (int i = 0; i < perAdder; i++) {
             int number = i;
-            delivery.add(number, () -> order.add(number));
+            delivery.add(number, 1, () -> order.add(number));
             pool.execute(() -> {
                 onDisk.accumulateAndGet(number, Math::max);
                 delivery.logAdvanced();

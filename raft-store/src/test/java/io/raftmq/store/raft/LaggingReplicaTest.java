@@ -24,6 +24,7 @@ import io.raftmq.store.transport.JraftPatches;
 import io.raftmq.store.transport.RaftNodeOptions;
 import io.raftmq.store.transport.RequestGate;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -36,6 +37,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /** Replicas that lag, miss a membership change, return empty or diverge: the group stays safe, and a live majority commits. */
 @Tag("cluster")
@@ -170,7 +173,7 @@ class LaggingReplicaTest {
     }
 
     @Test
-    void aCopyThatAnEarlierReleaseBeganDoesNotElectAStaleVoter() {
+    void aCopyThatAnEarlierReleaseBeganDoesNotElectAStaleVoter() throws RocksDBException {
         // c keeps the first entries only, in which it is a voter, and has no join point.
         b.close();
         cluster.awaitApplied(GROUP, cluster.propose(GROUP, 1, "copied "));
@@ -184,6 +187,9 @@ class LaggingReplicaTest {
         try (StateStore state = StateStore.open(
                 new StateOptions(halfCopied.resolve("state"), 1 << 20, 1 << 20), (what, cause) -> {}, () -> {})) {
             state.writeLocal(GROUP, changes -> changes.delete(LocalKinds.JOIN_POINT, 0, 1));
+        }
+        try (RocksDB state = RocksDB.open(halfCopied.resolve("state").toString())) {
+            state.delete(("\0marker." + Joining.ORIGINS_NOTED).getBytes(StandardCharsets.US_ASCII));
         }
         StoreNode returned = cluster.add(c.self, halfCopied);
         returned.start(new GroupOptions(GROUP, Set.of(), null, true, null, addresses(a, b, d)));

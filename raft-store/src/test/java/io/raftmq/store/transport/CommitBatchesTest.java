@@ -35,7 +35,7 @@ class CommitBatchesTest {
         }
 
         @Override
-        public boolean hasStored(long index) {
+        public boolean hasStored(long term, long index) {
             return true;
         }
     };

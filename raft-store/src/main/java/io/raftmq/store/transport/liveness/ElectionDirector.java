@@ -22,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,17 +104,18 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     /**
      * A replica runs from now on; if its group has no leader it will stand for election soon.
      *
+     * @param quorum of the latest configuration; does not block
      * @param firstLeader of a new group: who has a head start; else null
      * @param goesFirst whether its elections pass those of all other groups
      * @param showLeader while this replica leads: sends a heartbeat to the follower named (host:port, JRaft's notation)
      */
     public ReplicaElections add(
             Node node,
-            Collection<PeerId> voters,
+            Supplier<Quorum> quorum,
             @Nullable PeerId firstLeader,
             boolean goesFirst,
             Consumer<String> showLeader) {
-        ReplicaElections replica = new ReplicaElections(node, voters, isSuspect, showLeader, scale, System::nanoTime);
+        ReplicaElections replica = new ReplicaElections(node, quorum, isSuspect, showLeader, scale, System::nanoTime);
         long number = started.incrementAndGet();
         if (firstLeader != null) {
             replica.giveHeadStart(firstLeader, () -> started.get() - number);
@@ -139,7 +141,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
             Node node,
             ReplicaElections replica,
             LongSupplier pauses,
-            BiConsumer<PeerId, Consumer<TermConfirmation.Verdict>> heartbeat) {
+            BiConsumer<PeerId, Consumer<QuorumRound.Verdict>> heartbeat) {
         TermConfirmation confirmation = new TermConfirmation(node, replica, pauses, heartbeat, this);
         confirmations.put(replica.group, confirmation);
         return confirmation;
@@ -252,7 +254,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         boolean anySuspect = isAnySuspect.getAsBoolean();
         for (ReplicaElections replica : replicas.values()) {
             boolean unwell = replica.seemsUnwell(anySuspect);
-            // While a peer is down that is true of every leader, and each was reviewed when the peer became suspect.
+            // A leader without a quorum was reviewed when its peer became suspect.
             if (unwell && !replica.isLeader()) {
                 leaderless.add(replica);
             } else if (unwell || replica.needsLook(now)) {
@@ -271,7 +273,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
         }
         try {
             if (replica.isLeader()) {
-                if (!replica.hasMajority()) {
+                if (replica.seemsHopeless()) {
                     after(STEP_DOWN_GRACE_MILLIS, () -> onWorker(() -> stepDownWithoutMajority(replica)));
                 }
             } else {
@@ -283,7 +285,7 @@ public final class ElectionDirector implements NodeLiveness.Listener, AutoClosea
     }
 
     private void stepDownWithoutMajority(ReplicaElections replica) {
-        if (replica.isLeader() && !replica.hasMajority() && !awaitsConfirmation(replica)) {
+        if (replica.isLeader() && replica.seemsHopeless() && !awaitsConfirmation(replica)) {
             log.debug("[{}] {} lost its quorum: its leader steps down", self, replica.group);
             replica.stepDown();
         }

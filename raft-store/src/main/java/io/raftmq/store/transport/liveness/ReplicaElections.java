@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,7 @@ public final class ReplicaElections {
     final String group;
     private final Activity activity;
     private final Node node;
+    private final Supplier<Quorum> quorum;
     private final Predicate<NodeAddress> isSuspect;
     private final Consumer<String> showLeader;
     private final @Nullable FirableTimer election;
@@ -95,7 +97,7 @@ public final class ReplicaElections {
     /** @param clock monotonic, ns */
     ReplicaElections(
             Node node,
-            Collection<PeerId> voters,
+            Supplier<Quorum> quorum,
             Predicate<NodeAddress> isSuspect,
             Consumer<String> showLeader,
             TimeoutScale scale,
@@ -111,7 +113,8 @@ public final class ReplicaElections {
         this.node = node;
         this.isSuspect = isSuspect;
         this.showLeader = showLeader;
-        this.voters = addresses(voters);
+        this.quorum = quorum;
+        this.voters = addresses(quorum.get().members());
         String name = node.getNodeId().toString();
         this.election = FirableTimers.find(FirableTimers.ELECTION + name);
         this.stepDown = FirableTimers.find(FirableTimers.STEP_DOWN + name);
@@ -370,34 +373,22 @@ public final class ReplicaElections {
         return refusals.get() >= all - all / 2;
     }
 
-    /** Whether too few voters seem to live for any of them to be elected; not certain while the voters change. */
+    Quorum quorum() {
+        return quorum.get();
+    }
+
+    /** Whether too few voters seem to be alive for a commit or an election. */
     boolean seemsHopeless() {
-        return !isMajorityAlive(voters);
-    }
-
-    /** Whether a majority of the voters, this leader counted, does not seem dead. */
-    boolean hasMajority() {
-        try {
-            return isMajorityAlive(addresses(node.listPeers()));
-        } catch (IllegalStateException notLeader) {
-            return true;
-        }
-    }
-
-    private boolean isMajorityAlive(Set<NodeAddress> all) {
-        return 1 + othersAlive(all) >= all.size() / 2 + 1;
+        return !quorum().isMetBy(this::seemsAlive);
     }
 
     private boolean isMajorityAliveWithoutThis() {
-        Set<NodeAddress> all = voters;
-        return othersAlive(all) >= all.size() / 2 + 1;
+        PeerId self = node.getNodeId().getPeerId();
+        return quorum().isMetBy(voter -> !voter.equals(self) && seemsAlive(voter));
     }
 
-    private long othersAlive(Set<NodeAddress> all) {
-        NodeAddress self = addressOf(node.getNodeId().getPeerId());
-        return all.stream()
-                .filter(voter -> !voter.equals(self) && !isSuspect.test(voter))
-                .count();
+    private boolean seemsAlive(PeerId voter) {
+        return !isSuspect.test(addressOf(voter));
     }
 
     /** Stands for election, and returns false if there is no reason any more. Blocks on the group's lock and log. */
@@ -422,7 +413,7 @@ public final class ReplicaElections {
     boolean seemsUnwell(boolean anyPeerSuspect) {
         if (isLeader()) {
             hasLed = true;
-            return anyPeerSuspect && voters.stream().anyMatch(isSuspect);
+            return anyPeerSuspect && seemsHopeless();
         }
         NodeAddress known = wellLeader;
         return !attemptAhead

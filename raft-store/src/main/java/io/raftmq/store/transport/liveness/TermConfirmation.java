@@ -3,10 +3,8 @@ package io.raftmq.store.transport.liveness;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.raftmq.store.LeaderStatus;
-import java.util.List;
-import java.util.Set;
+import io.raftmq.store.transport.liveness.QuorumRound.Verdict;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -23,13 +21,6 @@ public final class TermConfirmation {
     private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** For voters whose nodes are healthy. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    /** A voter's response to a heartbeat. */
-    public enum Verdict {
-        ACCEPTED,
-        LATER_TERM,
-        NO_RESPONSE
-    }
 
     private final Node node;
     private final ReplicaElections replica;
@@ -91,8 +82,7 @@ public final class TermConfirmation {
         final CompletableFuture<Void> ended = new CompletableFuture<>();
         private final long startNanos = System.nanoTime();
         private final long forPauses = pauses.getAsLong();
-        private final Set<PeerId> asked = ConcurrentHashMap.newKeySet();
-        private final Set<PeerId> accepted = ConcurrentHashMap.newKeySet();
+        private final QuorumRound heartbeats = new QuorumRound(node.getNodeId().getPeerId(), heartbeat, this::decided);
         private volatile boolean replaced;
 
         /** Repeats itself until the round ends. Waits for the group's lock. */
@@ -109,7 +99,7 @@ public final class TermConfirmation {
                 } else if (replaced || elapsed > director.timeoutScale().ofNanos(limit)) {
                     stepDown();
                 } else {
-                    askVoters();
+                    heartbeats.ask(replica.quorum());
                 }
             } finally {
                 director.after(
@@ -117,39 +107,13 @@ public final class TermConfirmation {
             }
         }
 
-        private void askVoters() {
-            List<PeerId> voters;
-            try {
-                voters = node.listPeers();
-            } catch (IllegalStateException notLeader) {
+        private void decided(Verdict verdict) {
+            if (verdict == Verdict.LATER_TERM) {
+                replaced = true;
+                director.onWorker(this::stepDown);
+            } else if (verdict == Verdict.ACCEPTED && !replaced && !ended.isDone()) {
+                confirmedPauses = forPauses;
                 ended.complete(null);
-                return;
-            }
-            for (PeerId voter : voters) {
-                if (voter.equals(node.getNodeId().getPeerId())) {
-                    responded(voter, Verdict.ACCEPTED, voters);
-                } else if (asked.add(voter)) {
-                    heartbeat.accept(voter, verdict -> responded(voter, verdict, voters));
-                }
-            }
-        }
-
-        private void responded(PeerId voter, Verdict verdict, List<PeerId> voters) {
-            switch (verdict) {
-                case NO_RESPONSE -> asked.remove(voter);
-                case LATER_TERM -> {
-                    replaced = true;
-                    director.onWorker(this::stepDown);
-                }
-                case ACCEPTED -> {
-                    accepted.add(voter);
-                    if (!replaced
-                            && !ended.isDone()
-                            && voters.stream().filter(accepted::contains).count() > voters.size() / 2) {
-                        confirmedPauses = forPauses;
-                        ended.complete(null);
-                    }
-                }
             }
         }
 

@@ -40,7 +40,7 @@ class ElectionDirectorTest {
                 address(SELF), suspects::contains, () -> !suspects.isEmpty(), peer -> {}, Runnable::run, () -> 0)) {
             for (String group : List.of(waits, knows)) {
                 timers.add(electionOf(group));
-                director.add(follower(group), VOTERS, null, false, follower -> {});
+                director.add(follower(group), () -> Quorum.of(VOTERS), null, false, follower -> {});
             }
             suspects.add(address(LEADER));
             director.onChange(address(LEADER), true);
@@ -62,7 +62,8 @@ class ElectionDirectorTest {
         try (ElectionDirector director = new ElectionDirector(
                 address(SELF), suspects::contains, () -> !suspects.isEmpty(), peer -> {}, Runnable::run, () -> 0)) {
             IntStream.range(0, 1_000)
-                    .forEach(i -> director.add(follower("g2-" + i), VOTERS, null, false, follower -> {}));
+                    .forEach(i ->
+                            director.add(follower("g2-" + i), () -> Quorum.of(VOTERS), null, false, follower -> {}));
             assertThat(director.timeoutScale().ofMillis(450)).isEqualTo(900);
             IntStream.range(0, 900).forEach(i -> director.remove("g2-" + i));
             assertThat(director.timeoutScale().ofMillis(450)).isEqualTo(450);
@@ -96,8 +97,10 @@ class ElectionDirectorTest {
         try (ElectionDirector director = new ElectionDirector(
                 address(SELF), suspects::contains, () -> !suspects.isEmpty(), peer -> {}, Runnable::run, () -> 0)) {
             groups.subList(0, 1_000)
-                    .forEach(group -> director.add(follower(group), theirVoters, null, false, follower -> {}));
-            ReplicaElections replica = director.add(follower(last), VOTERS, null, goesFirst, follower -> {});
+                    .forEach(group ->
+                            director.add(follower(group), () -> Quorum.of(theirVoters), null, false, follower -> {}));
+            ReplicaElections replica =
+                    director.add(follower(last), () -> Quorum.of(VOTERS), null, goesFirst, follower -> {});
             if (wanted) {
                 director.onLeaderWanted(replica);
             }

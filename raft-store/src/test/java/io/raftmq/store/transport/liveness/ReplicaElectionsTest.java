@@ -28,6 +28,7 @@ class ReplicaElectionsTest {
     private final List<String> shown = new ArrayList<>();
     private final Set<NodeAddress> suspects = new HashSet<>();
     private State state = State.STATE_FOLLOWER;
+    private Quorum quorum = Quorum.of(List.of(SELF, OTHER, THIRD));
     private int replicas;
     private long slackNanos;
     private long now;
@@ -38,6 +39,18 @@ class ReplicaElectionsTest {
                 .as("it stays")
                 .isTrue();
         assertThat(shown).containsExactly(OTHER.toString());
+    }
+
+    @Test
+    void aLeaderNeedsBothHalvesOfAJointConfiguration() {
+        ReplicaElections leader = replica(State.STATE_LEADER);
+        suspects.add(ReplicaElections.addressOf(THIRD));
+        assertThat(leader.seemsHopeless()).isFalse();
+
+        quorum = new Quorum(List.of(SELF, OTHER), List.of(SELF, THIRD));
+        assertThat(leader.seemsHopeless()).isTrue();
+        quorum = Quorum.of(List.of(OTHER, THIRD));
+        assertThat(leader.seemsHopeless()).as("it does not count itself").isTrue();
     }
 
     @Test
@@ -312,7 +325,7 @@ class ReplicaElectionsTest {
                 });
         return new ReplicaElections(
                 node,
-                List.of(SELF, OTHER, THIRD),
+                () -> quorum,
                 suspects::contains,
                 shown::add,
                 new TimeoutScale(() -> replicas, () -> slackNanos),
