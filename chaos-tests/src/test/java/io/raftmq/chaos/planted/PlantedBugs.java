@@ -251,8 +251,8 @@ final class PlantedBugs {
                     "a replica that returns empty votes as its erased predecessor",
                     Hunt.ERASED_REPLICA_RETURNS,
                     STORE + "raft.Joining",
-                    "if (!voters.contains(self)) { return null; }",
-                    "",
+                    "return voters.contains(self) ? founder() : null;",
+                    "return founder();",
                     "^violated: a committed entry is never lost or changed"),
             new PlantedBug(
                     "a follower keeps entries in its log cache until they are applied",

@@ -129,14 +129,14 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** The disk as it is, cleanly unmounted, for another start. */
-    SimulatedDisk copy() {
+    public SimulatedDisk copy() {
         Map<String, SimulatedFile> files = new TreeMap<>();
         live.forEach((name, file) -> files.put(name, file.copy()));
         return new SimulatedDisk(random, evidence, files).withBlock(block);
     }
 
     /** A file's bytes, to be damaged. */
-    byte[] bytes(String name) {
+    public byte[] bytes(String name) {
         return Objects.requireNonNull(live.get(name), name).content();
     }
 

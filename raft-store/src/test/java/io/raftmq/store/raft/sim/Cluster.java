@@ -2,16 +2,21 @@ package io.raftmq.store.raft.sim;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.raftmq.simulation.Simulation;
 import io.raftmq.store.raft.sim.Coverage.Event;
+import io.raftmq.store.raft.sim.Topology.Way;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -22,13 +27,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Five nodes and the faults that hit all their groups. No history takes a step while a fault is being applied. */
+/** Five nodes, their groups, and the faults that hit all groups of a node or a link. */
 final class Cluster implements AutoCloseable {
     private static final Path TMPFS = Path.of("/dev/shm");
-    private static final long TMPFS_BYTES_NEEDED = 4L << 30;
+    private static final long TMPFS_BYTES_NEEDED = 1L << 30;
 
     final Coverage coverage;
     final Network network;
+    final Trace trace = new Trace();
+    final List<Group> groups = new CopyOnWriteArrayList<>();
+    volatile Moment.Listener moments = Moment.Listener.NONE;
+
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "sim");
         thread.setDaemon(true);
@@ -36,30 +45,40 @@ final class Cluster implements AutoCloseable {
     });
     private final Path root = temporaryDirectory();
     private final List<Node> nodes = new ArrayList<>();
-    private final List<History> histories = new ArrayList<>();
     private final List<String> fatal = new CopyOnWriteArrayList<>();
     private final Map<Logger, @Nullable Level> levels = new HashMap<>();
 
-    Cluster(Coverage coverage) {
+    /** All nodes are down. The seed decides what power cuts lose. */
+    Cluster(Coverage coverage, long seed, Duration flushInterval) {
         this.coverage = coverage;
         for (String name : List.of("io.raftmq.store", "com.alipay.sofa.jraft")) {
             Logger logger = (Logger) LoggerFactory.getLogger(name);
             levels.put(logger, logger.getLevel());
             logger.setLevel(Level.toLevel(System.getProperty("raft.sim.log"), Level.OFF));
         }
-        network = new Network(threads);
+        network = new Network(threads, this::fail);
         for (char name : Topology.NODES) {
             nodes.add(new Node(
-                    root.resolve(String.valueOf(name)),
+                    name,
+                    root,
                     network.address(name),
-                    (what, cause) -> fatal.add(name + ": " + what + ": " + cause)));
+                    new Random(31 * seed + name),
+                    flushInterval,
+                    (what, cause) -> fail(name + ": " + what, cause),
+                    moment -> at(moment, name)));
         }
-        open(Topology.NODES);
+    }
+
+    /** With all nodes up, and no periodic flush. */
+    static Cluster started(Coverage coverage) {
+        Cluster cluster = new Cluster(coverage, 1, Duration.ofMinutes(5));
+        cluster.start(Set.copyOf(Topology.NODES));
+        return cluster;
     }
 
     private static Path temporaryDirectory() {
         try {
-            return Files.isWritable(TMPFS) && Files.getFileStore(TMPFS).getUsableSpace() > TMPFS_BYTES_NEEDED
+            return Files.isWritable(TMPFS) && TMPFS.toFile().getFreeSpace() > TMPFS_BYTES_NEEDED
                     ? Files.createTempDirectory(TMPFS, "raft-sim")
                     : Files.createTempDirectory("raft-sim");
         } catch (IOException e) {
@@ -67,11 +86,11 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** A new group; {@code boundMillis} is how long it may take to commit or to catch up. */
-    History newHistory(long boundMillis) {
-        History history = new History(this, histories.size() + 1, boundMillis);
-        histories.add(history);
-        return history;
+    Group newGroup() {
+        Group group = new Group(this, groups.size() + 1);
+        groups.add(group);
+        network.carry(group);
+        return group;
     }
 
     Node node(char name) {
@@ -82,47 +101,98 @@ final class Cluster implements AutoCloseable {
         return network.topology();
     }
 
-    /** The nodes go silent at once, and lose the state that they had not flushed. */
-    void kill(Set<Character> names) {
-        Set<Character> victims = running(names);
-        if (!victims.isEmpty()) {
-            announce("kill " + victims, Event.KILL);
-            markDown(victims);
-            inParallel(victims, name -> node(name).kill());
+    /** The runs whose stores are open and have not crashed. */
+    List<Boot> running() {
+        return nodes.stream()
+                .map(Node::boot)
+                .filter(Objects::nonNull)
+                .filter(boot -> !boot.crashed && topology().isUp(boot.name))
+                .toList();
+    }
+
+    boolean hasPower(char name) {
+        Boot boot = node(name).boot();
+        return boot != null && !boot.crashed;
+    }
+
+    void at(Moment moment, char node) {
+        moments.at(moment, node);
+    }
+
+    /** Opens a run that {@link Node#powerOn} has returned, and connects it unless it has crashed meanwhile. */
+    void open(Boot boot) {
+        note("start " + boot.name);
+        boot.open();
+        network.forward(boot.name, boot.options.transport().bindTo().getPort());
+        if (!boot.crashed) {
+            network.setUp(boot.name, true);
         }
     }
 
-    /** A clean shutdown, in which leaders hand over, and a start. */
-    void restart(char name) {
-        if (topology().isUp(name)) {
-            announce("shut down " + name, Event.RESTART);
-            histories.forEach(history -> history.nodeStops(name));
-            node(name).stop();
-            markDown(Set.of(name));
+    /** The node goes silent in this instant, wherever its threads are. Its store is still to be {@linkplain #close(char) closed}. */
+    void crash(char name, boolean powerCut) {
+        Boot boot = node(name).boot();
+        if (boot == null || boot.crashed) {
+            return;
         }
+        Moment.Listener listener = moments;
+        moments = Moment.Listener.NONE;
+        groups.forEach(group -> group.check(name));
+        moments = listener;
+        announce((powerCut ? "power cut on " : "kill ") + name, powerCut ? Event.POWER_CUT : Event.KILL);
+        network.setUp(name, false);
+        node(name).crash(powerCut);
+        boot.disk.extraFsyncNanos = 0;
+        if (Simulation.isActive()) {
+            boot.host.heal();
+        }
+    }
+
+    /** Without a crash before it, this is a clean shutdown in which leaders hand over. */
+    void close(char name) {
+        if (hasPower(name)) {
+            announce("shut down " + name, Event.RESTART);
+        }
+        node(name).running().replicas.clear();
+        node(name).close();
+        network.setUp(name, false);
+    }
+
+    /** Cuts the nodes' power, and returns when they can be started again. */
+    void kill(Set<Character> names) {
+        Set<Character> victims = new TreeSet<>(names);
+        victims.removeAll(topology().down());
+        victims.forEach(name -> crash(name, true));
+        inParallel(victims, this::close);
+    }
+
+    void restart(char name) {
+        close(name);
         start(Set.of(name));
     }
 
-    /** The nodes' replicas start with {@link History#resume}. */
+    /** Starts the stores of those that are down, but no replicas. */
     void start(Set<Character> names) {
         Set<Character> down = new TreeSet<>(names);
         down.retainAll(topology().down());
-        if (!down.isEmpty()) {
-            note("start " + down);
-            open(down);
-        }
+        inParallel(down, name -> open(node(name).powerOn()));
     }
 
     void partition(Set<Character> side, boolean silent) {
-        announce("cut off " + new TreeSet<>(side) + (silent ? " silently" : ""), Event.PARTITION);
-        network.become(new Topology(topology().down(), Set.copyOf(side), silent));
+        announce("cut off " + new TreeSet<>(side) + (silent ? " silently" : ""), Event.LINK_FAULT);
+        network.setLinks(Topology.ways((from, to) -> side.contains(from) != side.contains(to)), Set.of(), silent);
+    }
+
+    void cutLinks(Set<Way> blocked, Set<Way> muted, boolean silent) {
+        announce("block " + blocked + (silent ? " silently" : "") + ", mute " + muted, Event.LINK_FAULT);
+        network.setLinks(blocked, muted, silent);
     }
 
     void reconnect() {
-        if (!topology().cutOff().isEmpty()) {
-            note("heal the partition");
-            network.become(Topology.HEALTHY.withDown(topology().down()));
+        if (topology().hasLinkFault()) {
+            note("heal the links");
         }
+        network.setLinks(Set.of(), Set.of(), false);
     }
 
     void heal() {
@@ -137,49 +207,40 @@ final class Cluster implements AutoCloseable {
                 .join();
     }
 
-    private void open(Collection<Character> names) {
-        inParallel(names, name -> network.forward(name, node(name).open()));
-        Set<Character> down = new TreeSet<>(topology().down());
-        down.removeAll(names);
-        network.become(topology().withDown(down));
-    }
-
-    private void markDown(Set<Character> names) {
-        Set<Character> down = new TreeSet<>(topology().down());
-        down.addAll(names);
-        network.become(topology().withDown(down));
-        names.forEach(name -> histories.forEach(history -> history.nodeStops(name)));
-    }
-
-    private Set<Character> running(Collection<Character> names) {
-        Set<Character> running = new TreeSet<>(names);
-        running.removeAll(topology().down());
-        return running;
-    }
-
-    private void announce(String fault, Event event) {
+    void announce(String fault, Event event) {
         coverage.count(event);
         note(fault);
     }
 
-    private void note(String fault) {
-        histories.forEach(history -> history.note("NODES: " + fault));
+    void note(String fault) {
+        trace.note(null, fault);
+    }
+
+    /** Something has failed that no group is to blame for. */
+    void fail(String what, @Nullable Throwable cause) {
+        fatal.add(what + ": " + cause);
+        if (cause != null && fatal.size() == 1) {
+            cause.printStackTrace(System.out);
+        }
+    }
+
+    void throwIfViolated() {
+        groups.forEach(group -> group.ledger.throwIfViolated());
+        if (!fatal.isEmpty()) {
+            throw Invariant.HEALTHY_STAYS.violated("a node has failed: " + fatal);
+        }
     }
 
     @Override
     public void close() {
-        Set<Character> running = running(Topology.NODES);
+        groups.forEach(Group::stopWatching);
         network.close();
-        inParallel(running, name -> node(name).stop());
+        inParallel(nodes.stream().filter(node -> node.boot() != null).toList(), Node::close);
         threads.shutdown();
         levels.forEach(Logger::setLevel);
-        try {
-            Node.delete(root);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Node.delete(root);
         if (!fatal.isEmpty()) {
-            throw new AssertionError("a store reported a fatal fault: " + fatal);
+            throw Invariant.HEALTHY_STAYS.violated("a node has failed: " + fatal);
         }
     }
 }

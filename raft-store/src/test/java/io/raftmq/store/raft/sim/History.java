@@ -11,13 +11,9 @@ import io.raftmq.store.Membership;
 import io.raftmq.store.PeerAddress;
 import io.raftmq.store.RaftGroup;
 import io.raftmq.store.raft.sim.Coverage.Event;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -28,13 +24,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,18 +37,16 @@ import org.jspecify.annotations.Nullable;
  * nothing. One thread at a time takes steps.
  */
 final class History {
-    static final int SMALL_BYTES = 16;
     private static final int LARGE_BYTES = 128 << 10;
     private static final long POLL_MILLIS = 50;
     /** How long a step waits for an effect that no invariant promises. */
     private static final long PATIENCE_MILLIS = 3_000;
 
-    final Ledger ledger = new Ledger();
-    private final Tap tap = new Tap(ledger);
+    final Group group;
+    final Ledger ledger;
+    private final Tap tap;
     private final Cluster cluster;
     private final GroupId id;
-    private final long startNanos = System.nanoTime();
-    private final Collection<String> steps = new ConcurrentLinkedQueue<>();
     private final Semaphore changed = new Semaphore(0);
     private final Map<Character, Copy> copies = new ConcurrentSkipListMap<>();
     private final Set<Character> erased = new TreeSet<>();
@@ -73,16 +65,19 @@ final class History {
 
     private long boundMillis;
     private boolean onLoop;
-    private long proposals;
+    /** What replicas are told at their start; unknown unless a schedule says. */
+    private Set<PeerAddress> committedVoters = Set.of();
 
     /** A membership change whose outcome is not known yet. */
     private record Change(Replica leader, CompletableFuture<Void> done) {}
 
-    History(Cluster cluster, int number, long boundMillis) {
+    History(Cluster cluster, long boundMillis) {
         this.cluster = cluster;
-        this.id = new GroupId(number, 0);
+        this.group = cluster.newGroup();
+        this.ledger = group.ledger;
+        this.tap = group.tap;
+        this.id = group.id;
         this.boundMillis = boundMillis;
-        cluster.network.tap(id.toString(), tap);
     }
 
     Set<Character> voters() {
@@ -93,9 +88,10 @@ final class History {
         return new TreeSet<>(learners);
     }
 
-    /** The nodes whose replica was erased and has not returned. */
-    Set<Character> erased() {
-        return new TreeSet<>(erased);
+    /** From now on replicas start as in a broker whose metadata has the present voters. */
+    void reportVoters() {
+        committedVoters = addresses(voters);
+        copies.values().forEach(copy -> copy.initialVoters = Set.of());
     }
 
     /** The nodes that have data of this group. */
@@ -123,9 +119,9 @@ final class History {
     /** After a fault of the nodes: starts the replicas of nodes that are back, ends all stalls, and checks liveness. */
     void resume() {
         resumedIn = topology();
-        tap.stalled().forEach(tap::unstall);
+        tap.heal();
         copies.forEach((node, copy) -> {
-            if (copy.replica == null && topology().isUp(node)) {
+            if (copy.running() == null && topology().isUp(node)) {
                 start(node, null);
             }
         });
@@ -141,16 +137,9 @@ final class History {
         boundMillis = usual;
     }
 
-    void nodeStops(char node) {
-        Copy copy = copies.get(node);
-        if (copy != null) {
-            copy.replica = null;
-        }
-    }
-
     /** Commits small entries; answers the last index, or 0 if no majority is live. */
     long send(int count) {
-        long index = commit(count, SMALL_BYTES);
+        long index = commit(count, Replica.SMALL_BYTES);
         note("send " + count + (index == 0 ? ": no live majority" : ", committed at " + index));
         return index;
     }
@@ -166,22 +155,24 @@ final class History {
     /** Proposes to every replica that believes it leads, without waiting. */
     void sendAndForget(int count) {
         note("send " + count + " without waiting");
-        running().stream().filter(each -> each.leaderTerm > 0).forEach(each -> propose(each, count, SMALL_BYTES));
+        running().stream()
+                .filter(each -> each.leaderTerm > 0)
+                .forEach(each -> each.propose(each.leaderTerm, count, Replica.SMALL_BYTES));
     }
 
     /** Gives the leader on {@code node}, which is cut off, entries and then a learner. Waits a while for its log to have them. */
     void appendUncommitted(char node, int count, char learner) {
-        RaftGroup group = replica(node).group();
-        long bytes = group.logBytes();
+        RaftGroup raft = replica(node).raft();
+        long bytes = raft.logBytes();
         sendAndForget(count);
-        await(PATIENCE_MILLIS, () -> group.logBytes() >= bytes + (long) count * SMALL_BYTES);
-        long withEntries = group.logBytes();
-        var unused = group.addLearners(Set.of(cluster.network.address(learner)));
-        await(PATIENCE_MILLIS, () -> group.logBytes() > withEntries && !group.membershipSettled());
+        await(PATIENCE_MILLIS, () -> raft.logBytes() >= bytes + (long) count * Replica.SMALL_BYTES);
+        long withEntries = raft.logBytes();
+        var unused = raft.addLearners(Set.of(cluster.network.address(learner)));
+        await(PATIENCE_MILLIS, () -> raft.logBytes() > withEntries && !raft.membershipSettled());
     }
 
     Set<PeerAddress> learnersKnownTo(char node) {
-        return replica(node).group().membership().learners();
+        return replica(node).raft().membership().learners();
     }
 
     /** From now on a replica reads its log at the moment when a snapshot has replaced its state. */
@@ -232,13 +223,13 @@ final class History {
             copies.put(node, new Copy(Set.of()));
             start(node, null);
         }
-        begin("add learner " + node, group -> group.addLearners(addresses(Set.of(node))));
+        begin("add learner " + node, raft -> raft.addLearners(addresses(Set.of(node))));
         settle();
     }
 
     void removeLearner(char node) {
         if (settle() && learners.contains(node)) {
-            begin("remove learner " + node, group -> group.removeLearners(addresses(Set.of(node))));
+            begin("remove learner " + node, raft -> raft.removeLearners(addresses(Set.of(node))));
             settle();
         }
     }
@@ -254,7 +245,7 @@ final class History {
         if (newcomersLearn && isMajority(live, next)) {
             possibleVoters.add(Set.copyOf(next));
             cluster.coverage.count(Event.VOTER_CHANGE);
-            begin("change voters to " + new TreeSet<>(next), group -> group.changeVoters(addresses(next)));
+            begin("change voters to " + new TreeSet<>(next), raft -> raft.changeVoters(addresses(next)));
         }
     }
 
@@ -280,7 +271,7 @@ final class History {
                 && !learners.contains(node)) {
             note("erase " + node);
             cluster.coverage.count(Event.ERASE);
-            cluster.node(node).store().erase(id);
+            cluster.node(node).running().store().erase(id);
             copies.remove(node);
             erased.add(node);
         }
@@ -290,10 +281,10 @@ final class History {
     void trim(long firstKept) {
         note("trim below " + firstKept);
         cluster.coverage.count(Event.TRIM);
-        running().forEach(each -> each.group().trim(firstKept));
+        running().forEach(each -> each.raft().trim(firstKept));
         if (tap.stalled().isEmpty()) {
-            leader().ifPresent(leader ->
-                    await(PATIENCE_MILLIS, () -> leader.group().firstIndex() >= firstKept));
+            leader().ifPresent(
+                            leader -> await(PATIENCE_MILLIS, () -> leader.raft().firstIndex() >= firstKept));
         }
     }
 
@@ -301,7 +292,7 @@ final class History {
     void transferLeadership(char node) {
         note("transfer leadership to " + node);
         leader().ifPresent(leader -> {
-            var unused = leader.group().transferLeadership(cluster.network.address(node));
+            var unused = leader.raft().transferLeadership(cluster.network.address(node));
         });
     }
 
@@ -327,8 +318,8 @@ final class History {
 
     /** Waits a while for {@code leader} to have entries that it cannot commit, as in a change of voters with a stalled newcomer. */
     void awaitJointConfiguration(char leader) {
-        RaftGroup group = replica(leader).group();
-        await(PATIENCE_MILLIS, () -> group.membership().learners().isEmpty() && !group.membershipSettled());
+        RaftGroup raft = replica(leader).raft();
+        await(PATIENCE_MILLIS, () -> raft.membership().learners().isEmpty() && !raft.membershipSettled());
     }
 
     /** Waits a while for every leader to step down. */
@@ -352,9 +343,10 @@ final class History {
         long index = send(1);
         voters.forEach(voter -> awaitApplied(voter, index));
         Copy copy = copy(node);
-        try (LogSlice slice = replica(node).group().slice(index)) {
+        try (LogSlice slice = replica(node).raft().slice(index)) {
             doomed.add(index);
-            cluster.node(node).corruptLater(slice.position(), read(slice), () -> {
+            group.stopWatching();
+            cluster.node(node).corruptLater(slice.position(), Reads.bytes(slice), () -> {
                 note("entry " + index + " is corrupt on " + node);
                 cluster.coverage.count(Event.CORRUPT_ENTRY);
                 copy.corrupt.add(index);
@@ -383,12 +375,13 @@ final class History {
         stall(behind, kept);
         send(count);
         tap.mutedTerm = ledger.lastTerm();
+        group.stopWatching();
         List.of(behind, amnesiac, victim.node).forEach(this::stop);
         unstall(behind);
         if (ledger.lastTerm() == term) {
             note(amnesiac + " loses its data, so only " + victim.node + " has the entries after " + kept);
             cluster.coverage.count(Event.MAJORITY_FORGETS);
-            cluster.node(amnesiac).store().erase(id);
+            cluster.node(amnesiac).running().store().erase(id);
             ledger.forgetAfter(kept);
             copy(victim.node).diverged = true;
             others.forEach(node -> start(node, null));
@@ -436,7 +429,7 @@ final class History {
             Replica replica = replica(node);
             if (replica.quarantine == null) {
                 ledger.holds(node, replica.last());
-                ledger.from(replica.group().firstIndex()).values().forEach(entry -> checkLog(replica, entry));
+                ledger.from(replica.raft().firstIndex()).values().forEach(entry -> checkLog(replica, entry));
             }
         }
         ledger.throwIfViolated();
@@ -445,19 +438,19 @@ final class History {
 
     private void checkLog(Replica replica, Ledger.Entry entry) {
         require(Invariant.COMMITTED_ENTRY, entry + " stays unreadable on " + replica.node, () -> {
-            try (LogSlice slice = replica.group().slice(entry.index())) {
-                if (Replica.checksum(read(slice)) != entry.checksum()) {
+            try (LogSlice slice = replica.raft().slice(entry.index())) {
+                if (Replica.checksum(Reads.bytes(slice)) != entry.checksum()) {
                     throw Invariant.COMMITTED_ENTRY.violated(replica.node + " has other bytes for " + entry);
                 }
                 return true;
             } catch (EntryGoneException e) {
-                return entry.index() < replica.group().firstIndex();
+                return entry.index() < replica.raft().firstIndex();
             } catch (DamagedEntryException e) {
                 // What all other voters have trimmed cannot be repaired, and is due to be trimmed here too.
                 return replica.quarantine != null
                         || voters.stream()
                                 .filter(node -> node != replica.node)
-                                .allMatch(node -> replica(node).group().firstIndex() > entry.index());
+                                .allMatch(node -> replica(node).raft().firstIndex() > entry.index());
             }
         });
     }
@@ -476,16 +469,16 @@ final class History {
     }
 
     private boolean learnMembers() {
-        if (commit(1, SMALL_BYTES) == 0) {
+        if (commit(1, Replica.SMALL_BYTES) == 0) {
             return true;
         }
-        RaftGroup leader = leader().map(Replica::group).orElse(null);
+        RaftGroup leader = leader().map(Replica::raft).orElse(null);
         if (leader == null || leader.state().appliedIndex() < ledger.lastIndex() || !leader.membershipSettled()) {
             return false;
         }
         Membership members = leader.membership();
-        voters = nodes(members.voters());
-        learners = nodes(members.learners());
+        voters = cluster.network.nodes(members.voters());
+        learners = cluster.network.nodes(members.learners());
         possibleVoters.add(voters);
         possibleVoters.retainAll(Set.of(voters));
         change = null;
@@ -495,7 +488,7 @@ final class History {
 
     private void begin(String what, Function<RaftGroup, CompletableFuture<Void>> request) {
         if (leader().isEmpty()) {
-            commit(1, SMALL_BYTES);
+            commit(1, Replica.SMALL_BYTES);
         }
         Replica leader = leader().orElse(null);
         if (leader == null) {
@@ -503,7 +496,7 @@ final class History {
             return;
         }
         note(what + ", asked of " + leader.node);
-        change = new Change(leader, request.apply(leader.group()).whenComplete((done, failure) -> {
+        change = new Change(leader, request.apply(leader.raft()).whenComplete((done, failure) -> {
             if (failure != null) {
                 note(what + " failed: " + failure.getMessage());
             }
@@ -517,34 +510,24 @@ final class History {
             @Nullable
             Replica leader;
 
-            Replica.Ack ack = new Replica.Ack();
+            Replica.@Nullable Ack ack;
+
+            long index() {
+                return ack == null ? 0 : ack.index;
+            }
         };
         require(Invariant.MAJORITY_COMMITS, "nothing is committed", () -> {
-            if (attempt.ack.index > 0 || liveSide().isEmpty()) {
+            if (attempt.index() > 0 || liveSide().isEmpty()) {
                 return true;
             }
             Replica leader = leader().orElse(null);
-            if (leader != null && (attempt.ack.failed || !leader.equals(attempt.leader))) {
+            if (leader != null && (attempt.ack == null || attempt.ack.failed || !leader.equals(attempt.leader))) {
                 attempt.leader = leader;
-                attempt.ack = propose(leader, count, bytes);
+                attempt.ack = leader.propose(leader.leaderTerm, count, bytes);
             }
             return false;
         });
-        if (attempt.ack.index > 0) {
-            cluster.coverage.count(Event.MAJORITY_COMMIT);
-        }
-        return attempt.ack.index;
-    }
-
-    private Replica.Ack propose(Replica leader, int count, int bytes) {
-        Replica.Ack ack = new Replica.Ack();
-        long term = leader.leaderTerm;
-        for (int i = 1; i <= count; i++) {
-            ByteBuffer payload = ByteBuffer.allocate(bytes).putLong(0, id.topicUid());
-            leader.group()
-                    .propose(payload.putLong(Long.BYTES, ++proposals), term, i == count ? ack : new Replica.Ack());
-        }
-        return ack;
+        return attempt.index();
     }
 
     /** The side of the network that must be able to commit, whichever of the possible configurations is in effect. */
@@ -595,7 +578,7 @@ final class History {
 
     private List<Replica> running() {
         return copies.values().stream()
-                .map(copy -> copy.replica)
+                .map(Copy::running)
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -605,24 +588,21 @@ final class History {
     }
 
     private Replica replica(char node) {
-        return Objects.requireNonNull(copy(node).replica, "no replica runs on " + node);
+        return Objects.requireNonNull(copy(node).running(), "no replica runs on " + node);
     }
 
     private void start(char name, @Nullable PeerAddress firstLeader) {
-        Node node = cluster.node(name);
+        Boot boot = cluster.node(name).running();
         Copy copy = copy(name);
-        Replica replica = new Replica(
-                name, ledger, new Observer(name, copy), () -> node.store().group(id));
-        GroupOptions options = new GroupOptions(id, copy.initialVoters, firstLeader, true, onLoop ? node.loop() : null);
-        node.store().start(options, replica);
-        var unused = replica.group();
+        Replica replica = new Replica(group, boot, new Observer(name, copy));
+        replica.start(new GroupOptions(
+                id, copy.initialVoters, firstLeader, true, onLoop ? boot.loop() : null, committedVoters));
         copy.replica = replica;
     }
 
     private void stop(char node) {
         note("stop the replica on " + node);
-        replica(node).group().stop();
-        nodeStops(node);
+        replica(node).stop();
     }
 
     private void require(Invariant invariant, String otherwise, BooleanSupplier condition) {
@@ -654,50 +634,18 @@ final class History {
         }
     }
 
-    private static ByteBuffer read(LogSlice slice) {
-        ByteBuffer bytes = ByteBuffer.allocate(slice.length());
-        try {
-            while (bytes.hasRemaining() && slice.channel().read(bytes, slice.position() + bytes.position()) > 0) {
-                // Reads on.
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.flip();
-    }
-
     private Set<PeerAddress> addresses(Set<Character> nodes) {
-        return nodes.stream().map(cluster.network::address).collect(Collectors.toSet());
-    }
-
-    private Set<Character> nodes(Set<PeerAddress> addresses) {
-        return addresses.stream().map(cluster.network::node).collect(Collectors.toCollection(TreeSet::new));
+        return cluster.network.addresses(nodes);
     }
 
     void note(String step) {
-        steps.add(String.format("%6d ms  %s", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos), step));
+        group.note(step);
     }
 
     /** The steps so far, and where each replica stands. */
     String describe() {
-        StringBuilder text = new StringBuilder("group " + id + ":\n" + String.join("\n", steps));
+        StringBuilder text = new StringBuilder(group.describe());
         text.append("\n  possible voters ").append(possibleVoters);
-        for (Replica each : running()) {
-            RaftGroup group = each.group();
-            text.append(String.format(
-                    "\n  %s (%s): leader %s, applied %d, log from %d (%d bytes), lag %s, voters %s, quarantine %s",
-                    each.node,
-                    group.self(),
-                    group.leader().map(cluster.network::node).orElse('-'),
-                    each.applied(),
-                    group.firstIndex(),
-                    group.logBytes(),
-                    leader().flatMap(leader -> leader.group().lag(group.self()))
-                            .map(String::valueOf)
-                            .orElse("unknown"),
-                    nodes(group.membership().voters()),
-                    each.quarantine));
-        }
         NodeManager.getInstance().getNodesByGroupId(id.toString()).forEach(node -> text.append(jraftState(node)));
         return text.toString();
     }
@@ -729,31 +677,13 @@ final class History {
 
         @Override
         public void installedSnapshot() {
-            note(node + " installed a snapshot");
-            cluster.coverage.count(Event.SNAPSHOT_INSTALL);
             if (readsAtInstall) {
-                Replica replica = replica(node);
-                ledger.from(replica.group().firstIndex())
-                        .headMap(replica.applied(), true)
-                        .values()
-                        .forEach(entry -> checkIfReadable(replica, entry));
-            }
-        }
-
-        private void checkIfReadable(Replica replica, Ledger.Entry entry) {
-            try (LogSlice slice = replica.group().slice(entry.index())) {
-                if (Replica.checksum(read(slice)) != entry.checksum()) {
-                    ledger.report(Invariant.COMMITTED_ENTRY, node + " has other bytes for " + entry);
-                }
-            } catch (EntryGoneException e) {
-                // The leader has yet to send it.
+                replica(node).reads.lastEntries(Integer.MAX_VALUE);
             }
         }
 
         @Override
         public void quarantined(String why) {
-            note(node + " is quarantined: " + why);
-            cluster.coverage.count(Event.QUARANTINE);
             if (copy.diverged) {
                 return;
             }

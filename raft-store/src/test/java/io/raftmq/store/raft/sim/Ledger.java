@@ -1,9 +1,14 @@
 package io.raftmq.store.raft.sim;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The safety checker of one group: what any replica has applied, and who led in which term. Keeps the first violation. */
@@ -25,8 +30,33 @@ final class Ledger {
 
     private final NavigableMap<Long, Entry> entries = new TreeMap<>(Map.of(0L, Entry.NONE));
     private final Map<Long, Character> leaders = new HashMap<>();
+    /** By serial number: the term that a proposal named. */
+    private final List<Long> proposedIn = new ArrayList<>();
+
+    private final Set<Long> appliedProposals = new HashSet<>();
+    private final Map<Long, String> notAppended = new HashMap<>();
+    private final Supplier<String> circumstances;
     private long lastTerm;
     private volatile @Nullable AssertionError violation;
+
+    /** @param circumstances added to the message of a violation */
+    Ledger(Supplier<String> circumstances) {
+        this.circumstances = circumstances;
+    }
+
+    /** Returns the serial number of a new proposal. */
+    synchronized long propose(long term) {
+        proposedIn.add(term);
+        return proposedIn.size() - 1;
+    }
+
+    /** The store has reported that the proposal was certainly not appended. */
+    synchronized void notAppended(long serial, String why) {
+        notAppended.put(serial, why);
+        if (appliedProposals.contains(serial)) {
+            report(Invariant.PROPOSAL, "proposal " + serial + " is applied, and then refused: " + why);
+        }
+    }
 
     synchronized void leads(char node, long term) {
         Character other = leaders.putIfAbsent(term, node);
@@ -54,15 +84,25 @@ final class Ledger {
         }
     }
 
-    /** {@code node} applies {@code entry} to a state that ends with {@code previous}. */
-    synchronized void applies(char node, Entry previous, Entry entry) {
+    /** {@code node} applies {@code entry} to a state that ends with {@code previous}. Returns whether it is the first to. */
+    synchronized boolean applies(char node, Entry previous, Entry entry, long serial) {
         holds(node, previous);
         Map.Entry<Long, Entry> known = entries.higherEntry(previous.index());
         if (known == null) {
             entries.put(entry.index(), entry);
+            if (!appliedProposals.add(serial)
+                    || notAppended.containsKey(serial)
+                    || serial >= proposedIn.size()
+                    || proposedIn.get((int) serial) != entry.term()) {
+                report(
+                        Invariant.PROPOSAL,
+                        node + " applies proposal " + serial + " as " + entry + "; refused: "
+                                + notAppended.get(serial));
+            }
         } else if (!known.getValue().equals(entry)) {
             report(Invariant.COMMITTED_ENTRY, node + " applies " + entry + " in place of " + known.getValue());
         }
+        return known == null;
     }
 
     /** A majority has lost the entries after {@code index}, which Raft does not survive: they count as never committed. */
@@ -72,6 +112,10 @@ final class Ledger {
 
     synchronized NavigableMap<Long, Entry> from(long index) {
         return new TreeMap<>(entries.tailMap(Math.max(1, index), true));
+    }
+
+    synchronized Map.@Nullable Entry<Long, Entry> floor(long index) {
+        return entries.floorEntry(index);
     }
 
     synchronized long lastIndex() {
@@ -85,7 +129,8 @@ final class Ledger {
 
     synchronized void report(Invariant invariant, String detail) {
         if (violation == null) {
-            violation = invariant.violated(detail);
+            violation = invariant.violated(detail); // looking at the circumstances may find more
+            violation = invariant.violated(detail + "\n" + circumstances.get());
         }
     }
 

@@ -4,7 +4,7 @@ import static io.raftmq.store.raft.sim.Topology.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Directed histories, made of the steps of the random ones and judged by the same invariants. Each begins with a group on A, B
+ * Directed histories, judged by the same invariants as the random ones. Each begins with a group on A, B
  * and C, and ends with all nodes well.
  */
 enum Schedule {
@@ -168,8 +168,8 @@ enum Schedule {
      * @param boundMillis how long a live majority may take to commit after the schedule's last fault
      */
     void run(long boundMillis) {
-        try (Cluster cluster = new Cluster(new Coverage())) {
-            History history = cluster.newHistory(GENEROUS_MILLIS);
+        try (Cluster cluster = Cluster.started(new Coverage())) {
+            History history = new History(cluster, GENEROUS_MILLIS);
             try {
                 history.create(nodes("ABC"), 'A', true);
                 long created = history.ledger.lastIndex();
