@@ -4,6 +4,7 @@ import io.raftmq.broker.cluster.identity.IdentitySamples;
 import io.raftmq.broker.partition.ClassicNoteSamples;
 import io.raftmq.broker.partition.Level3StateSamples;
 import io.raftmq.broker.partition.Level4StateSamples;
+import io.raftmq.broker.partition.Level5StateSamples;
 import io.raftmq.broker.partition.LiteStateSamples;
 import io.raftmq.broker.partition.PartitionStateSamples;
 import io.raftmq.broker.partition.TakeoverStateSamples;
@@ -12,6 +13,7 @@ import io.raftmq.client.wire.BatchSamples;
 import io.raftmq.client.wire.ClientFrameSamples;
 import io.raftmq.meta.state.Level3MetadataSamples;
 import io.raftmq.meta.state.Level4MetadataSamples;
+import io.raftmq.meta.state.Level5MetadataSamples;
 import io.raftmq.meta.state.MetadataSamples;
 import io.raftmq.store.commitlog.LogFileSamples;
 import io.raftmq.store.raft.MembershipSamples;
@@ -54,7 +56,11 @@ enum Format {
     PARTITION_STATE_LITE(
             false, scratch -> LiteStateSamples.write(), (stored, scratch) -> LiteStateSamples.verify(stored)),
     PARTITION_STATE_TAKEOVER(
-            false, scratch -> TakeoverStateSamples.write(), (stored, scratch) -> TakeoverStateSamples.verify(stored));
+            false, scratch -> TakeoverStateSamples.write(), (stored, scratch) -> TakeoverStateSamples.verify(stored)),
+    PARTITION_STATE_LEVEL_5(
+            false, scratch -> Level5StateSamples.write(), (stored, scratch) -> Level5StateSamples.verify(stored)),
+    METADATA_LEVEL_5(
+            true, scratch -> Level5MetadataSamples.write(), (stored, scratch) -> Level5MetadataSamples.verify(stored));
 
     interface Writer {
         Map<String, byte[]> write(Path scratch) throws Exception;

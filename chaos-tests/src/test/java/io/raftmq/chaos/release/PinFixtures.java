@@ -88,6 +88,7 @@ final class PinFixtures {
                     ClusterContent.write(client);
                     Level4Content.write(client, nodes);
                     handles.putAll(GatewayContent.write(nodes.node(1), client.admin()));
+                    Level5Content.write(client, nodes);
                     backUpWithoutTheTier(nodes);
                     nodes.run("backup", "create", scratch.resolve("backup").toString());
                     Level4Content.awaitStandby(client.admin());

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** While a cluster is at a release's feature level, no leader can propose a record that the release does not know. */
 final class RecordLevelsTest {
     @ParameterizedTest
-    @CsvSource({"0.1.0, 2", "0.2.0, 3", "0.3.0, 4"})
+    @CsvSource({"0.1.0, 2", "0.2.0, 3", "0.3.0, 4", "0.4.0, 5"})
     void newerRecordsAreRefused(Release release, int level) throws Exception {
         checkPartitionRecords(release, level);
         checkMetadataRecords(release, level);
@@ -42,7 +42,8 @@ final class RecordLevelsTest {
 
     private static void checkMetadataRecords(Release release, int level) throws Exception {
         Set<MetaRecord.KindCase> newer = EnumSet.complementOf(EnumSet.of(MetaRecord.KindCase.KIND_NOT_SET));
-        for (Format format : List.of(Format.METADATA, Format.METADATA_LEVEL_3, Format.METADATA_LEVEL_4)) {
+        for (Format format :
+                List.of(Format.METADATA, Format.METADATA_LEVEL_3, Format.METADATA_LEVEL_4, Format.METADATA_LEVEL_5)) {
             for (var sample : release.read(format).entrySet()) {
                 if (sample.getKey().startsWith("entry.")) {
                     MetaEntry.parseFrom(sample.getValue())

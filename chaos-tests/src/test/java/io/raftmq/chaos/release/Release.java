@@ -49,6 +49,11 @@ record Release(String name) {
         return Files.exists(directory().resolve(Format.METADATA_LEVEL_4.fileName()));
     }
 
+    /** Whether its cluster has {@link Level5Content}. */
+    boolean hasLevel5() {
+        return Files.exists(directory().resolve(Format.METADATA_LEVEL_5.fileName()));
+    }
+
     static List<Release> withLevel4() throws IOException {
         return released().stream().filter(Release::hasLevel4).toList();
     }

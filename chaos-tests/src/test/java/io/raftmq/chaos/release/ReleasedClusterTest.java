@@ -66,7 +66,7 @@ final class ReleasedClusterTest {
                 for (int node : ReleaseNodes.IDS) {
                     lead(client.admin(), MESSAGES, node);
                     findMessages(client);
-                    assertThat(timer(client)).isEqualTo(ClusterContent.FAR_TIMER);
+                    findTimer(client, release);
                     lead(client.admin(), WORK, node);
                     findGroup(client);
                     lead(client.admin(), TRIMMED, node);
@@ -76,6 +76,10 @@ final class ReleasedClusterTest {
                         findTiered(client);
                         assertThat(Level4Content.tails(nodes.node(node))).isEqualTo(Level4Content.TAILS);
                     }
+                    if (release.hasLevel5()) {
+                        Level5Content.TOPICS.forEach(topic -> lead(client.admin(), new TopicPartition(topic, 0), node));
+                        Level5Content.find(client, nodes);
+                    }
                 }
                 carryOnSending(client);
                 carryOnConsuming(client);
@@ -84,6 +88,9 @@ final class ReleasedClusterTest {
                         gateways.useHandles(release.handles());
                         gateways.resumeGroups();
                     }
+                }
+                if (release.hasLevel5()) {
+                    Level5Content.carryOn(client, nodes);
                 }
                 if (release.hasLevel4()) {
                     Level4Content.consumeTail(client);
@@ -132,6 +139,10 @@ final class ReleasedClusterTest {
                     findTiered(client);
                     Level4Content.consumeTail(client);
                 }
+                if (release.hasLevel5()) {
+                    Level5Content.find(client, nodes);
+                    Level5Content.carryOn(client, nodes);
+                }
             }
             assertThat(nodes.faults()).isEmpty();
         }
@@ -148,7 +159,7 @@ final class ReleasedClusterTest {
                 findDefaults(nodes, release);
                 findMessages(client);
                 findGroup(client);
-                assertThat(timer(client)).isEqualTo(ClusterContent.FAR_TIMER);
+                findTimer(client, release);
                 findTrimmed(client);
                 findTiered(client);
                 Level4Content.consumeTail(client);
@@ -158,18 +169,22 @@ final class ReleasedClusterTest {
                                 .offset())
                         .as("the classic group, which had committed 1 and whose retry of 0 is lost")
                         .isZero();
+                if (release.hasLevel5()) {
+                    Level5Content.find(client, nodes);
+                }
             }
             assertThat(nodes.faults()).isEmpty();
         }
     }
 
-    /** It lacks the tiered topic, and has the others. */
+    /** It lacks the tiered topic, or from 0.4.0 on only its archived messages, and has the other topics. */
     private void useIncompleteBackup(Release release, ReleaseNodes nodes, RaftMqClient client) throws IOException {
         Archive.extract(release.backup(), directory);
         Path backup = directory.resolve("incomplete");
         assertThat(formatOf(backup)).isEqualTo(2);
         assertThat(nodes.run(1, "restore", backup.toString(), "--topic", TIERED.topic(), "--as", "copy", "--yes"))
-                .contains("partition 0 of topic tiered is missing");
+                .contains("partition 0 of topic tiered "
+                        + (release.hasLevel5() ? "lacks archived messages" : "is missing"));
         nodes.run("restore", backup.toString(), "--topic", MESSAGES.topic(), "--as", "copy", "--yes");
         assertThat(read(client, new TopicPartition("copy", 0)))
                 .extracting(MessageView::bodyAsString)
@@ -206,6 +221,9 @@ final class ReleasedClusterTest {
         if (release.hasLevel4()) {
             topics.addAll(List.of(TIERED.topic(), Level4Content.FIFO.topic()));
         }
+        if (release.hasLevel5()) {
+            topics.addAll(Level5Content.TOPICS);
+        }
         assertThat(admin.listTopics()).containsExactlyInAnyOrderElementsOf(topics);
         assertThat(admin.describeTopic(TRIMMED.topic()).orElseThrow().settings().retentionBytes())
                 .isEqualTo(5_000);
@@ -239,6 +257,14 @@ final class ReleasedClusterTest {
         try (PullConsumer consumer = client.pullConsumer(
                 PullConsumerOptions.builder().group(ClusterContent.PULL_GROUP).build())) {
             assertThat(consumer.committed(MESSAGES)).hasValue(ClusterContent.PULL_OFFSET);
+        }
+    }
+
+    private static void findTimer(RaftMqClient client, Release release) throws Exception {
+        if (release.hasLevel5()) {
+            awaitThePresent(client);
+        } else {
+            assertThat(timer(client)).isEqualTo(ClusterContent.FAR_TIMER);
         }
     }
 

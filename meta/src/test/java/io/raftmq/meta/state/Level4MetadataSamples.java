@@ -46,7 +46,7 @@ public final class Level4MetadataSamples {
             "group_configured {name: 'mixed' settings {ladder_ms: 10 max_attempts: 3 fifo: true pop_topics: 'history'"
                     + " pull_topics: 'orders' paused: true broadcast_disabled: true tool_fields: '{}'}}");
 
-    private static final List<String> HISTORY = Stream.concat(Level3MetadataSamples.HISTORY.stream(), ADDED.stream())
+    static final List<String> HISTORY = Stream.concat(Level3MetadataSamples.HISTORY.stream(), ADDED.stream())
             .toList();
 
     private Level4MetadataSamples() {}

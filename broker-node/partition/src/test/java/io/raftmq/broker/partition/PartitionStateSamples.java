@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.raftmq.broker.partition.decide.PartitionLeader;
+import io.raftmq.broker.partition.format.EntryReader;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
@@ -266,13 +267,19 @@ public final class PartitionStateSamples {
     static TestState replayed(Map<String, byte[]> stored, String kinds) {
         TestState pinned = new TestState();
         TestPartition replica = new TestPartition();
+        replica.term = 0;
         new TreeMap<>(stored).forEach((name, bytes) -> {
             if (name.startsWith(STATE)) {
                 pinned.put(HexFormat.of().parseHex(name.substring(STATE.length())), bytes);
             } else {
                 // Reloading before each entry makes the replay depend on what the readers find in the state.
                 replica.reload();
-                assertThat(replica.commit(ByteBuffer.wrap(bytes), 1)).as(name).isTrue();
+                if (new EntryReader(ByteBuffer.wrap(bytes)).ordinal() == 0) {
+                    replica.term++;
+                }
+                assertThat(replica.commit(ByteBuffer.wrap(bytes), replica.term))
+                        .as(name)
+                        .isTrue();
             }
         });
         assertThat(pinned.dump().keySet().stream()
