@@ -9,15 +9,16 @@ import java.nio.file.Path;
 
 /** The last release, or the one that {@code -Drelease.from} names, built from the Git history. The tests with RocketMQ's gRPC clients compile this file too. */
 public final class ReleaseBuild {
-    public static final String VERSION = System.getProperty("release.from", "0.3.0");
+    public static final String VERSION = System.getProperty("release.from", "0.4.0");
     public static final int FEATURE_LEVEL = switch (VERSION) {
         case "0.2.0" -> 3;
         case "0.3.0" -> 4;
-        default -> throw new IllegalArgumentException("-Drelease.from must be 0.2.0 or 0.3.0, not " + VERSION);
+        case "0.4.0" -> 5;
+        default -> throw new IllegalArgumentException("-Drelease.from must be 0.2.0, 0.3.0 or 0.4.0, not " + VERSION);
     };
 
     /** The highest level of today's build. */
-    public static final int CURRENT_FEATURE_LEVEL = 5;
+    public static final int CURRENT_FEATURE_LEVEL = 6;
 
     /** The root of today's checkout. */
     public static final Path CURRENT = Path.of(System.getProperty("raftmq.deploy", "../deploy"))

@@ -158,7 +158,7 @@ public final class FeatureLevel {
     public static final int TIMELINE = 5;
 
     /** The highest level this binary can replay. */
-    public static final int SUPPORTED = 5;
+    public static final int SUPPORTED = 6;
 
     private FeatureLevel() {}
 }

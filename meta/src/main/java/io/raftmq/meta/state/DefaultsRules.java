@@ -13,6 +13,7 @@ import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.OverrideValues;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps a cluster's defaults through upgrades, recoveries and restores. */
 public final class DefaultsRules {
@@ -46,6 +47,13 @@ public final class DefaultsRules {
                 : List.of(MetaRecord.newBuilder()
                         .setSettingsChanged(ClusterValues.of(longer))
                         .build());
+    }
+
+    /** Nodes of 0.4.0 and later would apply other defaults than the rest if they were given a release that they do not know. */
+    static void checkKnownToAllNodes(@Nullable Release chosen, MetadataImage image) {
+        if (chosen != null && chosen.featureLevel() > FeatureLevel.GROUP_DEFAULTS) {
+            Bounds.level("choosing the defaults of " + chosen.version(), chosen.featureLevel(), image);
+        }
     }
 
     private static List<MetaRecord> origin(MetadataImage image, Release origin) {

@@ -30,6 +30,7 @@ final class GroupSettingsRules {
                 .build();
         if (wanted.attributes().defaults() != null) {
             Bounds.level("choosing a group's defaults", FeatureLevel.GROUP_DEFAULTS, image);
+            DefaultsRules.checkKnownToAllNodes(wanted.attributes().defaults(), image);
         }
         LiteGroupRules.checkChange(name, wanted.attributes(), image);
         if (!wanted.attributes().canaryProperty().equals(now.attributes().canaryProperty())) {

@@ -5,8 +5,10 @@ import io.raftmq.client.wire.proto.AlterConfigRequest;
 import io.raftmq.client.wire.proto.AlterConfigResponse;
 import io.raftmq.client.wire.proto.ConfigChange;
 import io.raftmq.meta.limit.Limit;
+import io.raftmq.meta.model.ClusterOrigin;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
+import io.raftmq.meta.model.Release;
 import io.raftmq.meta.model.SettingOverride;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.record.FeatureLevel;
@@ -39,6 +41,9 @@ final class OverrideRules {
                 Bounds.check(
                         node == SettingOverride.ALL_NODES,
                         wanted.key() + " must be the same on all nodes; leave out --node");
+            }
+            if (wanted.key().equals(ClusterOrigin.SETTING)) {
+                DefaultsRules.checkKnownToAllNodes(Release.of(wanted.value()).orElse(null), image);
             }
             SettingOverride now = image.overrides().get(wanted.id());
             if (!wanted.value().equals(now == null ? "" : now.value())) {

@@ -157,7 +157,8 @@ final class RestoreRules {
             return group(record.getGroupSubscribed().getGroup(), image);
         } else if (record.hasGroupConfigured()) {
             String name = Bounds.name("group", record.getGroupConfigured().getName(), image);
-            var unused = GroupSettingsValues.from(record.getGroupConfigured().getSettings());
+            var settings = GroupSettingsValues.from(record.getGroupConfigured().getSettings());
+            DefaultsRules.checkKnownToAllNodes(settings.attributes().defaults(), image);
             if (!record.getGroupConfigured().getSettings().getCanaryProperty().isEmpty()) {
                 Bounds.level("restoring a group's canary property", FeatureLevel.CANARIES, image);
             }

@@ -22,6 +22,7 @@ import io.raftmq.meta.model.RetentionTimes;
 import io.raftmq.meta.proto.MetaRecord;
 import io.raftmq.meta.record.FeatureLevel;
 import io.raftmq.meta.record.NodeValues;
+import io.raftmq.meta.record.OverrideValues;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +42,7 @@ class DefaultsRulesTest {
 
     /** In the last row, a cluster of 0.2.0 has run on 0.3.0 without raising its level. */
     @ParameterizedTest
-    @CsvSource({"2,2,V0_1_0", "3,3,V0_2_0", "4,4,V0_3_0", "3,4,V0_3_0"})
+    @CsvSource({"2,2,V0_1_0", "3,3,V0_2_0", "4,4,V0_3_0", "5,5,V0_4_0", "3,4,V0_3_0"})
     void theOriginHoldsAtEveryStepOfAnUpgradeAndInARestore(int level, int supported, Release origin) {
         World world = cluster(level, supported);
         for (int node = 1; node <= 3; node++) {
@@ -74,13 +75,7 @@ class DefaultsRulesTest {
     @Test
     void aBackupHoldsTheChosenDefaults() {
         World world = cluster(3, 3);
-        world.ask(
-                ApiKey.ALTER_CONFIG,
-                AlterConfigRequest.newBuilder()
-                        .addChanges(ConfigChange.newBuilder()
-                                .setKey(ClusterOrigin.SETTING)
-                                .setValue("0.3.0"))
-                        .build());
+        choose(world, "0.3.0");
         assertThat(ClusterOrigin.of(restored(backup(world)).image)).isEqualTo(Release.V0_3_0);
     }
 
@@ -95,6 +90,37 @@ class DefaultsRulesTest {
                 .isEqualTo("0.2.0");
         refused(ErrorCode.INVALID_ARGUMENT, () -> alter(world, "g", old.setDefaults("9.9")));
         assertThat(alter(world, "g", old.setDefaults("cluster")).hasDefaults()).isFalse();
+    }
+
+    /** A node of 0.4.0 would store a group's choice of 0.5.0 as 0.4.0, and its state would differ from the others'. */
+    @Test
+    void aReleaseThatANodeMayNotKnowCannotBeChosen() {
+        World world = cluster(5, NEWEST);
+        GroupSettings.Builder newer = GroupSettings.newBuilder().setDefaults("0.5.0");
+        MetaRecord.Builder stored = MetaRecord.newBuilder();
+        stored.getGroupConfiguredBuilder()
+                .setName("restored")
+                .getSettingsBuilder()
+                .addLadderMs(10)
+                .setMaxAttempts(3)
+                .setDefaultsLevel(6);
+        RestoreMetadataRequest.Builder restore = RestoreMetadataRequest.newBuilder();
+        restore.getItemsBuilder()
+                .addItemsBuilder()
+                .setName("restored")
+                .setRecord(stored.build().toByteString());
+        refused(ErrorCode.FEATURE_LEVEL, () -> alter(world, "g", newer));
+        refused(ErrorCode.FEATURE_LEVEL, () -> choose(world, "0.5.0"));
+        refused(ErrorCode.FEATURE_LEVEL, () -> world.ask(ApiKey.RESTORE_METADATA, restore.build()));
+
+        raise(world, 6);
+        alter(world, "g", newer);
+        choose(world, "0.5.0");
+        world.ask(ApiKey.RESTORE_METADATA, restore.build());
+        assertThat(ClusterOrigin.defaults(world.image)).isEqualTo(Release.V0_5_0);
+        assertThat(List.of("g", "restored"))
+                .extracting(group -> world.image.settingsOf(group).attributes().defaults())
+                .containsOnly(Release.V0_5_0);
     }
 
     @Test
@@ -151,6 +177,17 @@ class DefaultsRulesTest {
         world.ask(
                 ApiKey.ALTER_CLUSTER,
                 AlterClusterRequest.newBuilder().setFeatureLevel(level).build());
+    }
+
+    private static void choose(World world, String release) {
+        world.ask(
+                ApiKey.ALTER_CONFIG,
+                AlterConfigRequest.newBuilder()
+                        .addAllCheckedAgainst(OverrideValues.wire(world.image))
+                        .addChanges(ConfigChange.newBuilder()
+                                .setKey(ClusterOrigin.SETTING)
+                                .setValue(release))
+                        .build());
     }
 
     private static GroupSettings alter(World world, String group, GroupSettings.Builder change) {
