@@ -12,28 +12,34 @@ import org.jspecify.annotations.Nullable;
 public record Anomaly(Kind kind, @Nullable Stamp about, String description) {
     /** In what way a promise is broken, as summaries count. */
     public enum Family {
-        /** What was promised is not there. */
+        /** An acknowledged message is gone. */
         LOST,
         /** Something is there more often than it may be, or though it must not be. */
         DUPLICATED,
         /** Something comes before what it has to come after. */
         MISORDERED,
         /** What was known already is not known any more. */
-        STALE
+        STALE,
+        /** Something made no progress in time. That does not show that a message is gone. */
+        STUCK,
+        /** Replicas, readers or receipts disagree. A message that is gone for that reason also counts as lost. */
+        INCONSISTENT
     }
 
     /** The promises that can be broken. */
     public enum Kind {
-        /** An acknowledged message is not there, or a claim that was granted, or what was kept of it. */
+        /** An acknowledged message is not there. */
         LOST(Family.LOST),
+        /** A claim that was granted or completed is no longer known. */
+        CLAIM_FORGOTTEN(Family.STALE),
         /** Something did not come to rest although the cluster was whole: a message that nobody got, a lasting lease. */
-        STUCK(Family.LOST),
+        STUCK(Family.STUCK),
         /** A consumer was closed and still holds a lease. */
-        LEFT_LEASED(Family.LOST),
+        LEFT_LEASED(Family.STUCK),
         /** A partition with a healthy majority acknowledged nothing for longer than the bound. */
-        UNAVAILABLE(Family.LOST),
+        UNAVAILABLE(Family.STUCK),
         /** A replica's state differs from the others', or contradicts its own log, although no file was corrupted. */
-        DIVERGED(Family.LOST),
+        DIVERGED(Family.INCONSISTENT),
         /** A message is there that nobody sent. */
         UNEXPECTED(Family.DUPLICATED),
         /** A message is there that was certainly refused, rolled back, cancelled, or not decided yet. */
@@ -43,13 +49,13 @@ public record Anomaly(Kind kind, @Nullable Stamp about, String description) {
         /** A partition's offsets disagree with the order of one sender's sends. */
         MISORDERED(Family.MISORDERED),
         /** Two messages were seen at one offset. */
-        OFFSET_CONFLICT(Family.LOST),
+        OFFSET_CONFLICT(Family.INCONSISTENT),
         /** A message is not at the offset that its receipt names. */
-        OFFSET_MISMATCH(Family.LOST),
+        OFFSET_MISMATCH(Family.INCONSISTENT),
         /** A reader went back without having been moved. */
         NON_MONOTONIC_READ(Family.STALE),
         /** A reader jumped over a message that others saw. */
-        SKIPPED_READ(Family.LOST),
+        SKIPPED_READ(Family.INCONSISTENT),
         /** A send that had returned lies behind one that began later. */
         REAL_TIME_ORDER(Family.MISORDERED),
         /** A partition's end was answered below what had been acknowledged or answered before the question. */

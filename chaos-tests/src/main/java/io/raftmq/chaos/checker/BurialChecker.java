@@ -48,7 +48,8 @@ public final class BurialChecker {
     public static Findings check(List<Event> history, int maxAttempts, long leaseNanos) {
         BurialChecker checker = new BurialChecker(maxAttempts, leaseNanos);
         history.forEach(checker::event);
-        Sends.of(history).forEach(checker::end);
+        Kind unfinished = RestChecker.ofUnfinished(history);
+        Sends.of(history).forEach(send -> checker.end(send, unfinished));
         checker.findings.addAll(LeaseChecker.check(history, 0));
         return checker.findings;
     }
@@ -101,12 +102,12 @@ public final class BurialChecker {
         }
     }
 
-    private void end(Send send) {
+    private void end(Send send, Kind unfinished) {
         Stamp stamp = send.stamp();
         boolean ended = acked.contains(stamp) || perhapsAcked.contains(stamp) || buried.contains(stamp);
         if (send.outcome() == Outcome.ACKNOWLEDGED && !ended) {
             findings.add(
-                    Kind.LOST,
+                    unfinished,
                     stamp,
                     stamp + ", delivered " + deliveries.getOrDefault(stamp, 0)
                             + " times, is neither done nor a dead letter");

@@ -90,10 +90,13 @@ public final class HolderChecker {
         } else if (event instanceof Lost e) {
             Hold hold = key.holds.get(e.token());
             if (hold != null && e.nanos() <= hold.until - slack) {
-                report(Kind.LOST, e, "was reported as not held, although it was held until " + hold.until + " ns");
+                report(
+                        Kind.CLAIM_FORGOTTEN,
+                        e,
+                        "was reported as not held, although it was held until " + hold.until + " ns");
             }
         } else if (event instanceof Looked e && key.doneAt < e.invoked() && !e.succeeded()) {
-            report(Kind.LOST, e, "is not known as done, although it was done at " + key.doneAt + " ns");
+            report(Kind.CLAIM_FORGOTTEN, e, "is not known as done, although it was done at " + key.doneAt + " ns");
         }
     }
 

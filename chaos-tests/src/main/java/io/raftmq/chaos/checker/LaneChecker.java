@@ -44,10 +44,11 @@ public final class LaneChecker {
                 checker.ended(e);
             }
         }
+        Kind unfinished = RestChecker.ofUnfinished(history);
         Sends.of(history).stream()
                 .filter(send -> send.outcome() == Outcome.ACKNOWLEDGED && !checker.finished.contains(send.stamp()))
                 .forEach(send -> checker.findings.add(
-                        Kind.LOST, send.stamp(), send.stamp() + " was acknowledged and no listener finished it"));
+                        unfinished, send.stamp(), send.stamp() + " was acknowledged and no listener finished it"));
         return checker.findings;
     }
 

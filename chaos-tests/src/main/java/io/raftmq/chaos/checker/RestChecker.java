@@ -18,4 +18,9 @@ public final class RestChecker {
         }
         return findings;
     }
+
+    /** How to count the messages that a group has not finished. They may still be waiting if its lag never reached zero. */
+    static Kind ofUnfinished(Iterable<Event> history) {
+        return check(history).clean() ? Kind.LOST : Kind.STUCK;
+    }
 }

@@ -43,7 +43,7 @@ public final class SharedGroupChecker {
                 checker.ackedAt.putIfAbsent(e.stamp(), e.nanos());
             }
         }
-        Findings findings = checker.findings();
+        Findings findings = checker.findings(RestChecker.ofUnfinished(history));
         findings.addAll(LeaseChecker.check(history, heldNanos));
         return findings;
     }
@@ -67,13 +67,13 @@ public final class SharedGroupChecker {
         }
     }
 
-    private Findings findings() {
+    private Findings findings(Kind unfinished) {
         sends.values().stream()
                 .filter(send -> send.outcome() == Outcome.ACKNOWLEDGED)
                 .forEach(send -> {
                     offsets.seen(send.stamp(), send.partition(), send.offset());
                     if (!delivered.contains(send.stamp())) {
-                        findings.add(Kind.LOST, send.stamp(), send.stamp() + " was acknowledged but never delivered");
+                        findings.add(unfinished, send.stamp(), send.stamp() + " was acknowledged but never delivered");
                     }
                 });
         findings.addAll(offsets.findings());

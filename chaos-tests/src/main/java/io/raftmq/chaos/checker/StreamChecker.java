@@ -72,10 +72,11 @@ public final class StreamChecker {
     }
 
     private Findings findings(List<Event> history) {
+        Kind unfinished = RestChecker.ofUnfinished(history);
         Sends.of(history).stream()
                 .filter(send -> send.outcome() == Outcome.ACKNOWLEDGED && !polled.contains(send.stamp()))
                 .forEach(send -> findings.add(
-                        Kind.LOST, send.stamp(), send.stamp() + " was acknowledged but never delivered to an owner"));
+                        unfinished, send.stamp(), send.stamp() + " was acknowledged but never delivered to an owner"));
         findings.addAll(offsets.findings());
         return findings;
     }

@@ -70,11 +70,16 @@ public final class Totals {
         return sorted.isEmpty() ? 0 : sorted.get((int) Math.ceil(sorted.size() * P99) - 1);
     }
 
-    /** The line that other programs read; its form is stable. */
+    /** The line that other programs read; its form is stable. The keys that 0.4.0 lacks follow only if they are not 0. */
     public String line() {
         return "faults=" + faults() + " acked=" + acked() + " lost=" + count(Family.LOST) + " duplicated="
                 + count(Family.DUPLICATED) + " misordered=" + count(Family.MISORDERED) + " stale="
-                + count(Family.STALE) + " unavailable_p99_ms=" + unavailableP99Millis();
+                + count(Family.STALE) + " unavailable_p99_ms=" + unavailableP99Millis()
+                + unlessZero("stuck", Family.STUCK) + unlessZero("inconsistent", Family.INCONSISTENT);
+    }
+
+    private String unlessZero(String key, Family family) {
+        return count(family) == 0 ? "" : " " + key + "=" + count(family);
     }
 
     /** The same in more words: which faults there were, and whom they met. */

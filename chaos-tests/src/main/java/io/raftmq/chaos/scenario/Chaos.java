@@ -42,6 +42,8 @@ import picocli.CommandLine.Option;
             "",
             "The last line is:",
             "faults=N acked=N lost=0 duplicated=0 misordered=0 stale=0 unavailable_p99_ms=M",
+            "It ends with stuck=N if something made no progress, and with inconsistent=N if replicas or readers"
+                    + " disagree.",
             "Exits with status 0 if all guarantees held, 1 if not, 2 on a usage error."
         })
 public final class Chaos implements Callable<Integer> {

@@ -100,7 +100,7 @@ class HolderCheckerTest {
     void findsAHolderThatLosesItsClaimWithinItsLease() {
         granted(0, 10, 1);
         history.add(new Lost(LEASE - SLACK, 50, 0, 7, 1));
-        assertThat(judge().count(Kind.LOST)).isOne();
+        assertThat(judge().count(Kind.CLAIM_FORGOTTEN)).isOne();
     }
 
     @Test
@@ -117,7 +117,7 @@ class HolderCheckerTest {
         granted(0, 10, 1);
         history.add(new Succeeded(30, 20, 0, 7, 1));
         history.add(new Looked(1_010, 1_000, 7, 0, false));
-        assertThat(judge().count(Kind.LOST)).isOne();
+        assertThat(judge().count(Kind.CLAIM_FORGOTTEN)).isOne();
     }
 
     @Test

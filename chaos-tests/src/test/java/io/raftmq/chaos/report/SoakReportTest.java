@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftmq.chaos.checker.Anomaly.Kind;
 import io.raftmq.chaos.checker.Findings;
 import io.raftmq.chaos.checker.HistoryChecker;
 import io.raftmq.chaos.history.History;
@@ -81,6 +82,26 @@ class SoakReportTest {
         assertThat(told().totals().line())
                 .isEqualTo("faults=2 acked=2 lost=1 duplicated=0 misordered=0 stale=0 unavailable_p99_ms=90");
         assertThat(told().totals().clean()).isFalse();
+    }
+
+    @Test
+    void aStuckRunFailsWithoutALoss() throws Exception {
+        RoundReport good = round(1, false);
+        Findings findings = new Findings();
+        findings.add(Kind.STUCK, null, "timed out");
+        findings.add(Kind.DIVERGED, null, "two states");
+        SoakReport report = SoakReport.begin(out(), RUN);
+        report.add(
+                new RoundReport(good.plan(), List.of(), Map.of("cluster", new Trace(0, List.of(), findings)), MILLI));
+        assertThat(report.totals().line())
+                .isEqualTo("faults=0 acked=0 lost=0 duplicated=0 misordered=0 stale=0 unavailable_p99_ms=0"
+                        + " stuck=1 inconsistent=1");
+        assertThat(report.totals().clean()).isFalse();
+        JsonNode summary =
+                new ObjectMapper().readTree(out().resolve("summary.json").toFile());
+        assertThat(List.of("lost", "stuck", "inconsistent"))
+                .extracting(key -> summary.get(key).asInt())
+                .containsExactly(0, 1, 1);
     }
 
     @Test
