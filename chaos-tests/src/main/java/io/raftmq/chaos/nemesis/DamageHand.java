@@ -4,16 +4,11 @@ import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.chaos.cluster.NodeStatus;
 import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.chaos.machine.Damage;
-import io.raftmq.client.TopicDescription;
-import io.raftmq.client.TopicPartition;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 
 /**
  * Kills a node, damages some of its files and starts it. Then it does what the manual asks of an operator: it waits until the damaged
@@ -27,7 +22,7 @@ final class DamageHand implements Hand {
 
     private final ProcessCluster cluster;
     private final Operator operator;
-    private Map<TopicPartition, TopicDescription.Partition> before = Map.of();
+    private List<Operator.Placement> before = List.of();
 
     DamageHand(ProcessCluster cluster, Operator operator) {
         this.cluster = cluster;
@@ -37,7 +32,7 @@ final class DamageHand implements Hand {
     @Override
     public Evidence begin(Strike strike) {
         int node = strike.nodes().get(0);
-        before = operator.everyPartition();
+        before = operator.placementsOn(node);
         cluster.kill(node);
         cluster.damaged(node);
         Random random = new Random(strike.salt());
@@ -74,7 +69,8 @@ final class DamageHand implements Hand {
                 },
                 () -> "node " + node + " repaired; in quarantine: "
                         + status(node).quarantined());
-        awaitLeading(node);
+        // Only a voter that has caught up can lead, so this shows that the repair is complete.
+        operator.awaitLeading(node, before, MENDED);
         return Evidence.of(
                 true, up ? quarantined + " replicas were found corrupt" : "it did not start and was rebuilt");
     }
@@ -92,28 +88,6 @@ final class DamageHand implements Hand {
                 () -> "node " + node + " up or exited; its log:\n"
                         + cluster.process(node).logTail());
         return up[0];
-    }
-
-    /** Only a voter that has caught up is made leader, so this shows that the node is whole, whatever was made anew. */
-    private void awaitLeading(int node) {
-        Map<TopicPartition, TopicDescription.Partition> left = new HashMap<>(before);
-        left.values().removeIf(partition -> !partition.replicas().contains(node));
-        Deadline.await(
-                MENDED,
-                () -> {
-                    left.entrySet().removeIf(entry -> leads(node, entry.getKey(), entry.getValue()));
-                    return left.isEmpty();
-                },
-                () -> "node " + node + " leads " + left.keySet());
-    }
-
-    private boolean leads(int node, TopicPartition where, TopicDescription.Partition placed) {
-        if (!operator.placed(where, Set.copyOf(placed.replicas()))) {
-            return false;
-        }
-        boolean led = operator.partitions(where.topic()).stream()
-                .anyMatch(now -> now.partition() == where.partition() && now.leader() == node);
-        return led || operator.handOver(where, node);
     }
 
     private NodeStatus status(int node) {

@@ -1,15 +1,20 @@
 package io.raftmq.chaos.nemesis;
 
+import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.SettingsChange;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** What an operator sees of the topics and asks of the cluster. Whatever is refused is answered, not thrown. */
 final class Operator {
@@ -43,13 +48,54 @@ final class Operator {
         }
     }
 
-    /** Every partition of the cluster, earlier rounds' too; those that cannot be described are left out. */
-    Map<TopicPartition, TopicDescription.Partition> everyPartition() {
-        try {
-            return partitionsOf(client.admin().listTopics());
-        } catch (RaftMqException unanswered) {
-            return Map.of();
+    /** A partition's replicas. The uid tells its topic from a later one of the same name. */
+    record Placement(TopicPartition where, long uid, Set<Integer> replicas) {}
+
+    /** The partitions of all topics that have a replica on the node. Those that cannot be described are left out. */
+    List<Placement> placementsOn(int node) {
+        List<Placement> found = new ArrayList<>();
+        for (String name : answered(client.admin()::listTopics).orElse(List.of())) {
+            answered(() -> client.admin().describeTopic(name))
+                    .flatMap(topic -> topic)
+                    .ifPresent(topic -> topic.partitions().stream()
+                            .filter(partition -> partition.replicas().contains(node))
+                            .forEach(partition -> found.add(new Placement(
+                                    new TopicPartition(name, partition.partition()),
+                                    topic.uid(),
+                                    Set.copyOf(partition.replicas())))));
         }
+        return found;
+    }
+
+    /** Whether the topic was deleted since, as workloads do at any time. False if the cluster does not answer. */
+    private boolean isDeleted(Placement placement) {
+        return answered(() -> client.admin().describeTopic(placement.where().topic()))
+                .map(now -> now.isEmpty() || now.get().uid() != placement.uid())
+                .orElse(false);
+    }
+
+    /** Whether the partition has those replicas again, and the node leads it or may take it over. */
+    private boolean canLead(int node, Placement placement) {
+        TopicPartition where = placement.where();
+        if (!placed(where, placement.replicas())) {
+            return false;
+        }
+        return partitions(where.topic()).stream()
+                        .anyMatch(now -> now.partition() == where.partition() && now.leader() == node)
+                || handOver(where, node);
+    }
+
+    /** Waits until the node has been able to lead each of the partitions that still exist. */
+    void awaitLeading(int node, List<Placement> placements, Duration limit) {
+        List<Placement> left = new ArrayList<>(placements);
+        Deadline.await(
+                limit,
+                () -> {
+                    left.removeIf(placement -> canLead(node, placement) || isDeleted(placement));
+                    return left.isEmpty();
+                },
+                () -> "node " + node + " leads "
+                        + left.stream().map(Placement::where).toList());
     }
 
     private Map<TopicPartition, TopicDescription.Partition> partitionsOf(List<String> names) {
@@ -114,6 +160,14 @@ final class Operator {
                 .anyMatch(now -> now.partition() == where.partition()
                         && now.targetReplicas().isEmpty()
                         && Set.copyOf(now.replicas()).equals(replicas));
+    }
+
+    private static <T> Optional<T> answered(Supplier<T> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (RaftMqException unanswered) {
+            return Optional.empty();
+        }
     }
 
     private static boolean accepted(Runnable request) {
