@@ -62,6 +62,16 @@ public final class Host {
         Sockets.linksChanged();
     }
 
+    /** The host's connections go silent, and what it writes to them is lost. Its threads go on: stop them before {@link #powerOn}. */
+    public void powerOff() {
+        faulty().poweredOff = true;
+    }
+
+    public void powerOn() {
+        faulty().poweredOff = false;
+        Sockets.linksChanged();
+    }
+
     /** Ends all faults of this host. */
     public void heal() {
         faulty().heal();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Except for the cut link, these also run without the agent, which shows that the kernel behaves alike. */
+/** Except for the faults, these also run without the agent, which shows that the kernel behaves alike. */
 @Tag("cluster")
 class SocketsTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -121,6 +121,19 @@ class SocketsTest {
         server.setSoTimeout(60_000);
         assertThatThrownBy(server.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
         serverHost.reconnect(clientHost);
+        assertThat(server.getInputStream().readAllBytes()).containsExactly(7);
+    }
+
+    @Test
+    void whatAHostWritesWithoutPowerIsLost() throws IOException {
+        assumeTrue(Simulation.isActive());
+        client.getOutputStream().write(7);
+        clientHost.powerOff();
+        client.getOutputStream().write(8);
+        client.close();
+        server.setSoTimeout(60_000);
+        assertThatThrownBy(server.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
+        clientHost.powerOn();
         assertThat(server.getInputStream().readAllBytes()).containsExactly(7);
     }
 }

@@ -43,10 +43,36 @@ final class BrokerLoader {
                 path.add(jar.toUri().toURL());
             }
         }
-        ClassLoader opened =
-                new URLClassLoader("broker", path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        ClassLoader opened = new Jars(path.toArray(URL[]::new));
         opened.setDefaultAssertionStatus(true);
         return opened;
+    }
+
+    /** Also finds raft-store's test classes, which check its private state. Their resources would replace the shipped ones. */
+    private static final class Jars extends URLClassLoader {
+        private static final Path CHECKERS = Broker.DEPLOY.resolveSibling("raft-store/target/test-classes");
+
+        static {
+            registerAsParallelCapable();
+        }
+
+        Jars(URL[] jars) {
+            super("broker", jars, ClassLoader.getPlatformClassLoader());
+        }
+
+        @Override
+        protected Class<?> findClass(String name) throws ClassNotFoundException {
+            String file = name.replace('.', '/') + ".class";
+            if (!name.startsWith("io.raftmq.store.raft.") || findResource(file) != null) {
+                return super.findClass(name);
+            }
+            try {
+                byte[] code = Files.readAllBytes(CHECKERS.resolve(file));
+                return defineClass(name, code, 0, code.length);
+            } catch (IOException e) {
+                throw new ClassNotFoundException(name, e);
+            }
+        }
     }
 
     /** Keeps the shipped levels, filters and format. The appender's setter would close standard output. */

@@ -7,11 +7,13 @@ import io.raftmq.simulation.scheduler.Task;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** Files are real. An fsync only takes virtual time, and free space does not depend on the real disk. */
 public final class Disks {
@@ -39,10 +41,34 @@ public final class Disks {
             return;
         }
         long nanos = Scheduler.random().nextLong(MIN_FSYNC_NANOS, MAX_FSYNC_NANOS) + task.machine.extraFsyncNanos;
+        UnsyncedWrites tracked = tracked(channel);
+        long covered = tracked == null ? 0 : tracked.count();
         Scheduler.block(task, Scheduler.after(nanos));
         if (task.thread.isInterrupted()) {
             channel.force(metadata); // closes the channel and throws
         }
+        if (tracked != null && channel.isOpen()) {
+            tracked.afterFsync(channel, covered);
+        }
+    }
+
+    @Replaces("java/nio/channels/FileChannel")
+    public static int write(FileChannel channel, ByteBuffer bytes, long position) throws IOException {
+        UnsyncedWrites tracked = tracked(channel);
+        if (tracked != null) {
+            tracked.beforeWrite(channel, position, bytes.remaining());
+        }
+        return channel.write(bytes, position);
+    }
+
+    private static @Nullable UnsyncedWrites tracked(FileChannel channel) {
+        return PowerCuts.isTracking()
+                        && Scheduler.current() != null
+                        && channel.isOpen()
+                        && CHANNEL_PATH.getDeclaringClass().isInstance(channel)
+                        && Jdk.read(CHANNEL_PATH, channel) instanceof String path
+                ? PowerCuts.writesOf(path)
+                : null;
     }
 
     /** Gives a written file the virtual time, since its age can decide whether it is deleted. */

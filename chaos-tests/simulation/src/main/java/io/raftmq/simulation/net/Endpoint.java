@@ -103,6 +103,9 @@ final class Endpoint {
         if (outputShut || reset) {
             throw new IOException("Broken pipe");
         }
+        if (machine.poweredOff) {
+            return length;
+        }
         if (receiver.closed) {
             reset = !isCut(); // as with TCP, only the next write fails
             return length;
@@ -147,6 +150,9 @@ final class Endpoint {
     }
 
     private boolean isCut() {
-        return peer != null && !machine.unreachable.isEmpty() && machine.unreachable.contains(peer.machine);
+        return peer != null
+                && (machine.poweredOff
+                        || peer.machine.poweredOff
+                        || (!machine.unreachable.isEmpty() && machine.unreachable.contains(peer.machine)));
     }
 }

@@ -12,6 +12,7 @@ public final class Machine {
 
     public final String name;
     public final Set<Machine> unreachable = new HashSet<>();
+    public boolean poweredOff;
     public long frozenUntil;
     public int delayOneIn;
     public long maxDelayNanos;
@@ -23,6 +24,7 @@ public final class Machine {
     }
 
     public void heal() {
+        poweredOff = false;
         frozenUntil = 0;
         delayOneIn = 0;
         extraFsyncNanos = 0;

@@ -3,6 +3,7 @@ package io.raftmq.rocketmq.combination;
 import io.raftmq.chaos.tier.TestStore;
 import io.raftmq.client.Admin;
 import io.raftmq.rocketmq.Broker;
+import io.raftmq.rocketmq.BrokerRaft;
 import io.raftmq.rocketmq.delivery.Site;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,11 +18,13 @@ import java.util.stream.IntStream;
 /** A history's nodes and object store, and the clients that administer them. */
 final class Cluster implements AutoCloseable {
     static final int SEGMENT_BYTES = 16 << 20;
+    private static final Duration RAFT_CHECK_INTERVAL = Duration.ofMillis(50);
 
     final Plan plan;
     final Timeline timeline;
     final TestStore store;
     final Broker broker;
+    final BrokerRaft raft;
 
     /** The nodes that a load balancer would use: those of the active site that are not being stopped. */
     final List<Integer> serving = new CopyOnWriteArrayList<>();
@@ -54,7 +57,8 @@ final class Cluster implements AutoCloseable {
                 plan.standby().activeNodes,
                 plan.standby().standbyNodes,
                 settings.toArray(String[]::new));
-        IntStream.rangeClosed(1, plan.standby().activeNodes).forEach(serving::add);
+        raft = new BrokerRaft(broker, RAFT_CHECK_INTERVAL);
+        serving.addAll(plan.firstSite());
         site = new Site(broker);
     }
 
@@ -108,7 +112,8 @@ final class Cluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (store;
-                broker) {
+                broker;
+                raft) {
             site.close();
         }
     }

@@ -111,6 +111,13 @@ record ClusterChecks(Cluster cluster) {
                 .isEmpty();
     }
 
+    /** Ends the checks of Raft's invariants, which do not hold across a promotion or a return to older disks. */
+    void endRaftChecks() {
+        cluster.raft.close();
+        assertThat(cluster.raft.violations()).isEmpty();
+        assertThat(cluster.raft.looks()).as("looks at replicas").isPositive();
+    }
+
     /** An archive is one chain of objects, and goes with its topic. Retention leaves gaps, and a promotion the old site's last uploads. */
     void awaitNoOrphans() throws Exception {
         for (WorkloadPlan workload : cluster.plan.workloads()) {

@@ -16,6 +16,8 @@ enum Fault {
     SLOW_FSYNC,
     CLOCK_OFFSET,
     KILL,
+    POWER_CUT,
+    SITE_POWER_CUT,
     TRANSFERS,
     MOVE,
     LINK_CUT,
@@ -29,6 +31,13 @@ enum Fault {
     private static final List<Duration> CLOCK_STEPS =
             List.of(Duration.ofDays(300), Duration.ofHours(8), Duration.ofMinutes(-5), Duration.ofDays(-30));
     private static final long GIB = 1L << 30;
+
+    /** Called before the first fault of the history begins. */
+    void prepare(Cluster cluster, int node) {
+        if (this == POWER_CUT || this == SITE_POWER_CUT) {
+            powerCut(cluster, node).prepare();
+        }
+    }
 
     /** Begins the fault, and returns what ends it. */
     Timeline.Action inject(Cluster cluster, int node, Duration duration, Random random) throws Exception {
@@ -55,10 +64,15 @@ enum Fault {
                 yield shiftClocks(cluster, List.of(node), offset);
             }
             case CLOCK_STEP -> shiftClocks(cluster, List.of(node), Plan.pick(CLOCK_STEPS, random));
-            case ALL_CLOCKS_STEP -> shiftClocks(cluster, cluster.serving, Plan.pick(CLOCK_STEPS, random));
+            case ALL_CLOCKS_STEP -> shiftClocks(cluster, cluster.plan.firstSite(), Plan.pick(CLOCK_STEPS, random));
             case KILL -> {
                 cluster.kill(node);
                 yield () -> cluster.restart(node);
+            }
+            case POWER_CUT, SITE_POWER_CUT -> {
+                PowerCut cut = powerCut(cluster, node);
+                cut.strike(random);
+                yield cut::restart;
             }
             case TRANSFERS -> administer(cluster, 700, random, Operation::transfer);
             case MOVE -> administer(cluster, 3_000, random, Operation::move);
@@ -74,6 +88,15 @@ enum Fault {
                 yield () -> Simulation.setDiskSpace(dir, 100 * GIB, 60 * GIB);
             }
         };
+    }
+
+    /** A history has one of these, since two could meet at a node. */
+    boolean stopsNodes() {
+        return this == KILL || this == POWER_CUT || this == SITE_POWER_CUT;
+    }
+
+    private PowerCut powerCut(Cluster cluster, int node) {
+        return new PowerCut(cluster, this == SITE_POWER_CUT ? cluster.plan.firstSite() : List.of(node));
     }
 
     boolean isClockStep() {

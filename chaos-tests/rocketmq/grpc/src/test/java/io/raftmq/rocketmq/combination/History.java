@@ -36,6 +36,7 @@ final class History implements AutoCloseable {
         var changes = timeline.fork("changes", () -> timeline.forEach(workloads, workload -> workload::change));
         try {
             operate();
+            plan.faults().forEach(scheduled -> scheduled.fault().prepare(cluster, scheduled.node()));
             timeline.forEach(plan.faults(), fault -> () -> inject(fault));
             awaitRecovery();
             for (Scenario scenario : plan.scenarios()) {
@@ -68,6 +69,9 @@ final class History implements AutoCloseable {
                 }));
         timeline.require("the comparison of replicas", checks::compareReplicas);
         timeline.require("the check of the object store", checks::awaitNoOrphans);
+        if (plan.standby() != Plan.Standby.PROMOTION) {
+            timeline.require("Raft's invariants", checks::endRaftChecks);
+        }
         if (plan.tier()) {
             timeline.require(
                     "lost objects and a clone",
@@ -153,6 +157,7 @@ final class History implements AutoCloseable {
                 Thread.sleep(500 + random.nextInt(1_500));
             }
             lost.forEach(cluster::kill);
+            timeline.require("Raft's invariants", checks::endRaftChecks);
             cluster.broker.raftmq("site", "promote", "b", "--confirm", "--allow-empty", "--allow-incomplete");
         });
         timeline.record("restart of the native clients", Effect.FAULT, () -> {

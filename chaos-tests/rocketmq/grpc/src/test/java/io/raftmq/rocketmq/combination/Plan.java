@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -57,9 +58,11 @@ record Plan(
         Random random = random(seed, "plan");
         boolean tier = random.nextBoolean();
         Standby standby = pick(List.of(Standby.values()), random);
+        Fault stop = pick(List.of(Fault.KILL, Fault.POWER_CUT, Fault.POWER_CUT, Fault.SITE_POWER_CUT), random);
         Stream<ScheduledFault> drawn = Stream.of(Fault.values())
                 .filter(fault -> !fault.isClockStep())
-                .filter(fault -> (tier || fault != Fault.STORE_OUTAGE) && random.nextInt(4) > 0)
+                .filter(fault -> tier || fault != Fault.STORE_OUTAGE)
+                .filter(fault -> fault.stopsNodes() ? fault == stop : random.nextInt(4) > 0)
                 .map(fault -> new ScheduledFault(
                         fault,
                         1 + random.nextInt(standby.activeNodes),
@@ -83,7 +86,9 @@ record Plan(
                 1 + random.nextInt(3),
                 drawWorkloads(tier, random),
                 shuffled(List.of(Operation.values()), random),
-                shuffled(List.of(Scenario.values()), random),
+                shuffled(List.of(Scenario.values()), random).stream()
+                        .filter(scenario -> standby == Standby.NONE || scenario != Scenario.MOVES_UNDER_SPLITS)
+                        .toList(),
                 faults);
     }
 
@@ -103,6 +108,11 @@ record Plan(
             covered.addAll(best.pairs());
         }
         return workloads;
+    }
+
+    /** The nodes of the site that is active at the start. */
+    List<Integer> firstSite() {
+        return IntStream.rangeClosed(1, standby.activeNodes).boxed().toList();
     }
 
     /** Each purpose has its own generator, so that the order of threads changes no other's draws. */

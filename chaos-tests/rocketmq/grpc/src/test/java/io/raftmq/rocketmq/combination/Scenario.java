@@ -2,8 +2,10 @@ package io.raftmq.rocketmq.combination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.client.RebalancePlan;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.rocketmq.delivery.Site;
+import io.raftmq.simulation.Host;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,9 +78,46 @@ enum Scenario {
                                     Map.of("topic", topic, "wait", "20s")))
                             .contains("backlog"));
         }
+    },
+    /** A drain, and a rebalance that brings replicas back, each meet a split. Their moves must end after it. Needs a fourth node. */
+    MOVES_UNDER_SPLITS {
+        @Override
+        void run(Cluster cluster, Random random) throws Exception {
+            int node = Plan.pick(cluster.serving, random);
+            ClusterChecks checks = new ClusterChecks(cluster);
+            // The metadata leader may still go by reports from before the last fault ended.
+            cluster.timeline.within(60, () -> cluster.admin().drainNode(node));
+            splitWhileVotersChange(cluster, random);
+            checks.awaitMoves();
+            cluster.timeline.within(60, () -> cluster.admin().undrainNode(node));
+            checks.awaitMoves();
+            checks.awaitReplicas();
+            cluster.timeline.within(60, () -> {
+                RebalancePlan plan = cluster.admin().planRebalance();
+                assertThat(plan.skippedPartitions()).isZero();
+                cluster.admin().startRebalance(plan, 4);
+            });
+            splitWhileVotersChange(cluster, random);
+            cluster.timeline.within(60, () -> cluster.admin().cancelRebalance());
+        }
     };
 
     abstract void run(Cluster cluster, Random random) throws Exception;
+
+    /** Separates a leader in a joint configuration, alone or with one more node, from the others. */
+    private static void splitWhileVotersChange(Cluster cluster, Random random) throws Exception {
+        int leader = cluster.raft
+                .awaitChangeOfVoters(Duration.ofSeconds(30))
+                .orElseThrow(() -> new AssertionError("no change of voters began"));
+        List<Integer> others = Plan.shuffled(cluster.serving, random);
+        others.remove(Integer.valueOf(leader));
+        List<Integer> side = random.nextBoolean() ? List.of(leader) : List.of(leader, others.remove(0));
+        List<Host> far = others.stream().map(cluster.broker::host).toList();
+        System.out.println("history: split of " + side + " from " + others + " at " + cluster.timeline.now());
+        side.forEach(node -> far.forEach(cluster.broker.host(node)::cutOff));
+        Thread.sleep(1_000 + random.nextInt(4_000));
+        side.forEach(node -> far.forEach(cluster.broker.host(node)::reconnect));
+    }
 
     private static void withSlowFsync(Cluster cluster, List<Integer> nodes, int millis, Timeline.Action action)
             throws Exception {
