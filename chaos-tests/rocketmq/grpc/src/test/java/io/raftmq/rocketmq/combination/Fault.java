@@ -42,7 +42,7 @@ enum Fault {
     /** Begins the fault, and returns what ends it. */
     Timeline.Action inject(Cluster cluster, int node, Duration duration, Random random) throws Exception {
         Host host = cluster.broker.host(node);
-        List<Host> others = cluster.running().stream()
+        List<Host> others = cluster.broker.nodes().stream()
                 .filter(other -> other != node)
                 .map(cluster.broker::host)
                 .toList();
