@@ -49,12 +49,7 @@ final class HttpPort implements AutoCloseable {
         view.counters().limits().add(server::measure);
         view.counters().limits().add(started::measure);
         RestApi.addTo(router, view.stats()::cluster);
-        Console.addTo(
-                router,
-                view.stats(),
-                config.nodeId(),
-                () -> view.meta().leader().isPresent(),
-                services::defaults);
+        Console.addTo(router, view.stats(), config.nodeId(), () -> view.meta().leaderNode(), services::defaults);
         router.setComplete(true);
     }
 

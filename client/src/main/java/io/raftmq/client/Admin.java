@@ -40,6 +40,37 @@ public interface Admin {
     TopicDescription alterTopic(String name, int partitions, TopicSettings change);
 
     /**
+     * Creates a topic with any of its settings, in one request. The keys and values are those of the options of
+     * {@code raftmq topic create}, such as {@code "backlog-limit"} and {@code "100000"}.
+     *
+     * @throws IllegalArgumentException for an unknown key or a malformed value
+     * @throws RaftMqException as {@link #createTopic} does; no topic has then been created
+     */
+    default ConfiguredTopic createTopicWithSettings(String name, int partitions, Map<String, String> settings) {
+        throw new UnsupportedOperationException("createTopicWithSettings");
+    }
+
+    /**
+     * Changes any of a topic's settings, including {@code "replicas"}, in one request. All of it takes effect, or none.
+     *
+     * @param partitions as for {@link #alterTopic}
+     * @param change as for {@link #createTopicWithSettings}
+     * @throws IllegalArgumentException for an unknown key or a malformed value
+     */
+    default ConfiguredTopic alterTopicSettings(String name, int partitions, Map<String, String> change) {
+        throw new UnsupportedOperationException("alterTopicSettings");
+    }
+
+    /**
+     * Returns a topic's settings as {@link #alterTopicSettings} takes them. One that has its default may be left out.
+     *
+     * @throws RaftMqException UNKNOWN_TOPIC
+     */
+    default Map<String, String> topicSettings(String topic) {
+        throw new UnsupportedOperationException("topicSettings");
+    }
+
+    /**
      * Makes a topic refuse sends with {@link FailureCode#QUOTA_EXCEEDED} while a consumer group lags by more than so many messages
      * in it. A group that has had no consumer for 10 minutes does not count. Requires feature level 5.
      *
@@ -185,6 +216,25 @@ public interface Admin {
      * @throws RaftMqException INVALID_ARGUMENT or INVALID_NAME
      */
     GroupSettings alterGroup(String group, GroupSettings change);
+
+    /**
+     * Changes any of a group's settings in one request. All of it takes effect, or none. The keys and values are those of the options
+     * of {@code raftmq group alter}, such as {@code "max-attempts"} and {@code "5"}, and {@code "paused"}.
+     *
+     * @return the settings after the change, as {@link #groupSettings} returns them
+     * @throws IllegalArgumentException for an unknown key or a malformed value
+     */
+    default Map<String, String> alterGroupSettings(String group, Map<String, String> change) {
+        throw new UnsupportedOperationException("alterGroupSettings");
+    }
+
+    /**
+     * Returns a group's settings as {@link #alterGroupSettings} takes them; none if the group does not exist. One that has its default
+     * may be left out.
+     */
+    default Map<String, String> groupSettings(String group) {
+        throw new UnsupportedOperationException("groupSettings");
+    }
 
     /**
      * Stops deliveries to a group's consumers of every protocol, shortly after it returns. They finish what they have

@@ -1,6 +1,7 @@
 package io.raftmq.client;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,191 +72,115 @@ public record TopicSettings(
     }
 
     public TopicSettings withReplicationFactor(int value) {
-        return new TopicSettings(
-                value,
-                retention,
-                retentionBytes,
-                flush,
-                maxMessageBytes,
-                dedupeWindow,
-                diskFullPolicy,
-                permission,
-                dedupeRetries,
-                localRetention,
-                localRetentionBytes,
-                standbyReplicas);
+        return with(draft -> draft.replicationFactor = value);
     }
 
     public TopicSettings withRetention(Duration value) {
-        return new TopicSettings(
-                replicationFactor,
-                value,
-                retentionBytes,
-                flush,
-                maxMessageBytes,
-                dedupeWindow,
-                diskFullPolicy,
-                permission,
-                dedupeRetries,
-                localRetention,
-                localRetentionBytes,
-                standbyReplicas);
+        return with(draft -> draft.retention = value);
     }
 
     public TopicSettings withRetentionBytes(long value) {
-        return new TopicSettings(
-                replicationFactor,
-                retention,
-                value,
-                flush,
-                maxMessageBytes,
-                dedupeWindow,
-                diskFullPolicy,
-                permission,
-                dedupeRetries,
-                localRetention,
-                localRetentionBytes,
-                standbyReplicas);
+        return with(draft -> draft.retentionBytes = value);
     }
 
     public TopicSettings withFlush(FlushMode value) {
-        return new TopicSettings(
-                replicationFactor,
-                retention,
-                retentionBytes,
-                value,
-                maxMessageBytes,
-                dedupeWindow,
-                diskFullPolicy,
-                permission,
-                dedupeRetries,
-                localRetention,
-                localRetentionBytes,
-                standbyReplicas);
+        return with(draft -> draft.flush = value);
     }
 
     public TopicSettings withMaxMessageBytes(int value) {
-        return new TopicSettings(
-                replicationFactor,
-                retention,
-                retentionBytes,
-                flush,
-                value,
-                dedupeWindow,
-                diskFullPolicy,
-                permission,
-                dedupeRetries,
-                localRetention,
-                localRetentionBytes,
-                standbyReplicas);
+        return with(draft -> draft.maxMessageBytes = value);
     }
 
     public TopicSettings withDedupeWindow(Duration value) {
-        return new TopicSettings(
-                replicationFactor,
-                retention,
-                retentionBytes,
-                flush,
-                maxMessageBytes,
-                value,
-                diskFullPolicy,
-                permission,
-                dedupeRetries,
-                localRetention,
-                localRetentionBytes,
-                standbyReplicas);
+        return with(draft -> draft.dedupeWindow = value);
     }
 
     public TopicSettings withDiskFullPolicy(DiskFullPolicy value) {
-        return new TopicSettings(
-                replicationFactor,
-                retention,
-                retentionBytes,
-                flush,
-                maxMessageBytes,
-                dedupeWindow,
-                value,
-                permission,
-                dedupeRetries,
-                localRetention,
-                localRetentionBytes,
-                standbyReplicas);
+        return with(draft -> draft.diskFullPolicy = value);
     }
 
     public TopicSettings withPermission(TopicPermission value) {
-        return new TopicSettings(
-                replicationFactor,
-                retention,
-                retentionBytes,
-                flush,
-                maxMessageBytes,
-                dedupeWindow,
-                diskFullPolicy,
-                value,
-                dedupeRetries,
-                localRetention,
-                localRetentionBytes,
-                standbyReplicas);
+        return with(draft -> draft.permission = value);
     }
 
     public TopicSettings withDedupeRetries(boolean value) {
-        return new TopicSettings(
-                replicationFactor,
-                retention,
-                retentionBytes,
-                flush,
-                maxMessageBytes,
-                dedupeWindow,
-                diskFullPolicy,
-                permission,
-                value,
-                localRetention,
-                localRetentionBytes,
-                standbyReplicas);
+        return with(draft -> draft.dedupeRetries = value);
     }
 
     public TopicSettings withStandbyReplicas(int value) {
-        return new TopicSettings(
-                replicationFactor,
-                retention,
-                retentionBytes,
-                flush,
-                maxMessageBytes,
-                dedupeWindow,
-                diskFullPolicy,
-                permission,
-                dedupeRetries,
-                localRetention,
-                localRetentionBytes,
-                value);
+        return with(draft -> draft.standbyReplicas = value);
     }
 
     public TopicSettings withLocalRetention(Duration value) {
-        return withLocal(value, localRetentionBytes);
+        return with(draft -> draft.localRetention = value);
     }
 
     public TopicSettings withLocalRetentionBytes(long value) {
-        return withLocal(localRetention, value);
+        return with(draft -> draft.localRetentionBytes = value);
     }
 
     /** Stops uploads to the object store. Archived messages stay readable until their retention ends. */
     public TopicSettings withoutLocalRetention() {
-        return withLocal(Duration.ZERO, null);
+        return with(draft -> {
+            draft.localRetention = Duration.ZERO;
+            draft.localRetentionBytes = null;
+        });
     }
 
-    private TopicSettings withLocal(@Nullable Duration time, @Nullable Long bytes) {
+    private TopicSettings with(Consumer<Draft> change) {
+        Draft draft = new Draft();
+        change.accept(draft);
         return new TopicSettings(
-                replicationFactor,
-                retention,
-                retentionBytes,
-                flush,
-                maxMessageBytes,
-                dedupeWindow,
-                diskFullPolicy,
-                permission,
-                dedupeRetries,
-                time,
-                bytes,
-                standbyReplicas);
+                draft.replicationFactor,
+                draft.retention,
+                draft.retentionBytes,
+                draft.flush,
+                draft.maxMessageBytes,
+                draft.dedupeWindow,
+                draft.diskFullPolicy,
+                draft.permission,
+                draft.dedupeRetries,
+                draft.localRetention,
+                draft.localRetentionBytes,
+                draft.standbyReplicas);
+    }
+
+    /** A mutable copy of these settings. */
+    private final class Draft {
+        @Nullable
+        Integer replicationFactor = replicationFactor();
+
+        @Nullable
+        Duration retention = retention();
+
+        @Nullable
+        Long retentionBytes = retentionBytes();
+
+        @Nullable
+        FlushMode flush = flush();
+
+        @Nullable
+        Integer maxMessageBytes = maxMessageBytes();
+
+        @Nullable
+        Duration dedupeWindow = dedupeWindow();
+
+        @Nullable
+        DiskFullPolicy diskFullPolicy = diskFullPolicy();
+
+        @Nullable
+        TopicPermission permission = permission();
+
+        @Nullable
+        Boolean dedupeRetries = dedupeRetries();
+
+        @Nullable
+        Duration localRetention = localRetention();
+
+        @Nullable
+        Long localRetentionBytes = localRetentionBytes();
+
+        @Nullable
+        Integer standbyReplicas = standbyReplicas();
     }
 }

@@ -5,6 +5,7 @@ import io.raftmq.broker.monitor.stats.NodeStats;
 import io.raftmq.client.Diagnosis;
 import io.raftmq.client.StopCheck;
 import io.raftmq.client.doctor.Checks;
+import io.raftmq.client.doctor.Found;
 import io.raftmq.client.doctor.NodeFacts;
 import io.raftmq.client.doctor.SiteStatus;
 import io.raftmq.client.doctor.StopChecks;
@@ -21,6 +22,10 @@ public final class ClusterFacts {
 
     public static Diagnosis diagnose(ClusterStats stats, int metaLeader) {
         return Checks.run(metadata(stats, metaLeader), facts(stats), stats.timeMs());
+    }
+
+    public static List<Found> problems(ClusterStats stats, int metaLeader) {
+        return Checks.find(metadata(stats, metaLeader), facts(stats), stats.timeMs());
     }
 
     public static StopCheck checkStop(ClusterStats stats, int metaLeader, int nodeId) {

@@ -1,5 +1,6 @@
 package io.raftmq.chaos.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -92,7 +93,7 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("io.raftmq.client..")
                     .and(not(resideInAPackage("io.raftmq.client.wire..")))
-                    .and(not(resideInAPackage("io.raftmq.client.objectstore"))));
+                    .and(not(resideInAnyPackage("io.raftmq.client.objectstore", "io.raftmq.client.settings"))));
 
     @ArchTest
     static final ArchRule THE_HTTP_SERVER_USES_ONLY_THE_CLIENTS_PUBLIC_API = noClasses()
@@ -174,7 +175,8 @@ final class ArchitectureTest {
                     layers("client.", "consumer..", "routing..", "net..", "wire.."))
             .and(layers("client.", "producer..", "routing..", "net..", "wire.."))
             .and(forbid("client.wire..", "client"))
-            .and(forbid("client.objectstore..", "client", "client.cli..", "client.admin.."))
+            .and(forbid("client.settings..", "client.cli..", "client.admin..", "client.routing..", "client.net.."))
+.and(forbid("client.objectstore..", "client", "client.cli..", "client.admin.."))
             .and(classes()
                     .that()
                     .resideInAPackage("io.raftmq.client")

@@ -6,6 +6,7 @@ import io.raftmq.client.AuditPage;
 import io.raftmq.client.ClientConnection;
 import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.ClusterSettings;
+import io.raftmq.client.ConfiguredTopic;
 import io.raftmq.client.CurrentMessage;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
@@ -48,10 +49,14 @@ import io.raftmq.client.consumer.OffsetCalls;
 import io.raftmq.client.doctor.StopChecks;
 import io.raftmq.client.routing.ClusterCalls;
 import io.raftmq.client.routing.LeaderCalls;
+import io.raftmq.client.settings.GroupSettingsWire;
+import io.raftmq.client.settings.GroupTable;
+import io.raftmq.client.settings.TopicTable;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.DiskRoom;
 import io.raftmq.client.wire.proto.ListQuotasRequest;
 import io.raftmq.client.wire.proto.NodeReport;
+import io.raftmq.client.wire.proto.TopicSettingsChange;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -81,7 +86,6 @@ public final class ClusterAdmin implements Admin {
     private final ConfigCalls configs;
     private final MoveCalls moves;
     private final GroupCalls groups;
-    private final LiteSettingsCalls liteSettings;
     private final CurrentMessageCalls current;
     private final OffsetResets resets;
     private final LiteCalls lite;
@@ -111,7 +115,6 @@ public final class ClusterAdmin implements Admin {
         this.configs = new ConfigCalls(metadata);
         this.moves = new MoveCalls(metadata);
         this.groups = new GroupCalls(metadata, topics, new OffsetCalls(leaders, patience));
-        this.liteSettings = new LiteSettingsCalls(metadata, topics, groups);
         this.current = new CurrentMessageCalls(topics, groups, leaders, patience);
         this.lite = new LiteCalls(topics, groups, leaders, patience);
         this.resets = new OffsetResets(topics, groups, leaders, patience);
@@ -170,12 +173,27 @@ public final class ClusterAdmin implements Admin {
 
     @Override
     public TopicDescription alterTopic(String name, int partitions, TopicSettings change) {
-        return topics.alter(name, partitions, change);
+        return topics.alter(name, partitions, Descriptions.change(change)).topic();
+    }
+
+    @Override
+    public ConfiguredTopic createTopicWithSettings(String name, int partitions, Map<String, String> settings) {
+        return topics.create(name, partitions, TopicTable.CREATION.parse(settings));
+    }
+
+    @Override
+    public ConfiguredTopic alterTopicSettings(String name, int partitions, Map<String, String> change) {
+        return topics.alter(name, partitions, TopicTable.CHANGE.parse(change));
+    }
+
+    @Override
+    public Map<String, String> topicSettings(String topic) {
+        return TopicTable.describe(topics.info(topic).getSettings());
     }
 
     @Override
     public void setBacklogLimit(String topic, long messages) {
-        topics.setBacklogLimit(topic, messages);
+        topics.alter(topic, 0, TopicSettingsChange.newBuilder().setBacklogLimit(messages));
     }
 
     @Override
@@ -225,7 +243,8 @@ public final class ClusterAdmin implements Admin {
 
     @Override
     public TopicDescription setReplicationFactor(String topic, int replicas) {
-        return moves.setReplicationFactor(topic, replicas);
+        return alterTopicSettings(topic, 0, Map.of(TopicTable.REPLICAS, Integer.toString(replicas)))
+                .topic();
     }
 
     @Override
@@ -347,7 +366,7 @@ public final class ClusterAdmin implements Admin {
 
     @Override
     public void setCanaryProperty(String group, String property) {
-        groups.setCanaryProperty(group, property);
+        groups.alter(group, Map.of(GroupTable.CANARY_PROPERTY, property));
     }
 
     @Override
@@ -362,27 +381,37 @@ public final class ClusterAdmin implements Admin {
 
     @Override
     public void setLiteTopics(String topic, boolean enabled) {
-        liteSettings.setLiteTopics(topic, enabled);
+        alterTopicSettings(topic, 0, Map.of("lite", Boolean.toString(enabled)));
     }
 
     @Override
     public boolean hasLiteTopics(String topic) {
-        return liteSettings.hasLiteTopics(topic);
+        return Boolean.parseBoolean(topicSettings(topic).get("lite"));
     }
 
     @Override
     public void alterLiteSettings(String group, LiteGroupSettings change) {
-        liteSettings.alter(group, change);
+        groups.alter(group, GroupSettingsWire.of(change));
     }
 
     @Override
     public Optional<LiteGroupSettings> liteSettings(String group) {
-        return liteSettings.of(group);
+        return groups.settings(group).flatMap(all -> GroupSettingsWire.from(all.getLite()));
     }
 
     @Override
     public GroupSettings alterGroup(String group, GroupSettings change) {
+        return GroupSettingsWire.from(groups.alter(group, GroupSettingsWire.of(change)));
+    }
+
+    @Override
+    public Map<String, String> alterGroupSettings(String group, Map<String, String> change) {
         return groups.alter(group, change);
+    }
+
+    @Override
+    public Map<String, String> groupSettings(String group) {
+        return groups.settings(group).map(GroupTable.CHANGE::format).orElse(Map.of());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftmq.client.admin;
 
 import io.raftmq.client.ClusterDescription;
+import io.raftmq.client.ConfiguredTopic;
 import io.raftmq.client.DiskFullPolicy;
 import io.raftmq.client.FlushMode;
 import io.raftmq.client.GroupDescription;
@@ -9,6 +10,8 @@ import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicPermission;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.settings.GroupSettingsWire;
+import io.raftmq.client.settings.TopicTable;
 import io.raftmq.client.wire.proto.DescribeGroupResponse;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
 import io.raftmq.client.wire.proto.GroupMode;
@@ -20,6 +23,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** From the wire's messages to the API's records, and settings the other way. Pure. */
@@ -41,6 +45,10 @@ final class Descriptions {
                         .sorted(Comparator.comparingInt(TopicDescription.Partition::partition))
                         .toList(),
                 settings(info.getSettings()));
+    }
+
+    static ConfiguredTopic configured(TopicInfo info) {
+        return new ConfiguredTopic(topic(info), TopicTable.describe(info.getSettings()));
     }
 
     private static TopicSettings settings(io.raftmq.client.wire.proto.TopicSettings settings) {
@@ -74,84 +82,26 @@ final class Descriptions {
         return permission != part && permission != TopicPermission.READ_WRITE;
     }
 
-    /** For creating a topic: 0 leaves a setting to the cluster. */
-    static io.raftmq.client.wire.proto.TopicSettings wire(TopicSettings settings) {
-        io.raftmq.client.wire.proto.TopicSettings.Builder wire = io.raftmq.client.wire.proto.TopicSettings.newBuilder();
-        if (settings.replicationFactor() != null) {
-            wire.setReplicationFactor(settings.replicationFactor());
-        }
-        if (settings.retention() != null) {
-            wire.setRetentionMs(millis(settings.retention()));
-        }
-        if (settings.retentionBytes() != null) {
-            wire.setRetentionBytes(settings.retentionBytes());
-        }
-        if (settings.flush() != null) {
-            wire.setFlush(wire(settings.flush()));
-        }
-        if (settings.maxMessageBytes() != null) {
-            wire.setMaxMessageBytes(settings.maxMessageBytes());
-        }
-        if (settings.dedupeWindow() != null) {
-            wire.setDedupeWindowMs(settings.dedupeWindow().toMillis());
-        }
-        if (settings.diskFullPolicy() != null) {
-            wire.setDiskFullPolicy(policy(settings.diskFullPolicy()));
-        }
-        if (settings.permission() != null) {
-            wire.setWriteDisabled(lacks(settings.permission(), TopicPermission.WRITE_ONLY))
-                    .setReadDisabled(lacks(settings.permission(), TopicPermission.READ_ONLY));
-        }
-        if (settings.localRetention() != null) {
-            wire.setLocalRetentionMs(localMillis(settings.localRetention()));
-        }
-        if (settings.localRetentionBytes() != null) {
-            wire.setLocalRetentionBytes(settings.localRetentionBytes());
-        }
-        if (settings.standbyReplicas() != null) {
-            wire.setStandbyReplicas(settings.standbyReplicas());
-        }
-        return wire.setDedupeRetries(Boolean.TRUE.equals(settings.dedupeRetries()))
-                .build();
-    }
-
-    static TopicSettingsChange change(TopicSettings settings) {
+    /** All but the replication factor. */
+    static TopicSettingsChange.Builder change(TopicSettings settings) {
         TopicSettingsChange.Builder change = TopicSettingsChange.newBuilder();
-        if (settings.retention() != null) {
-            change.setRetentionMs(millis(settings.retention()));
-        }
-        if (settings.retentionBytes() != null) {
-            change.setRetentionBytes(settings.retentionBytes());
-        }
-        if (settings.flush() != null) {
-            change.setFlush(wire(settings.flush()));
-        }
-        if (settings.maxMessageBytes() != null) {
-            change.setMaxMessageBytes(settings.maxMessageBytes());
-        }
-        if (settings.dedupeWindow() != null) {
-            change.setDedupeWindowMs(settings.dedupeWindow().toMillis());
-        }
-        if (settings.diskFullPolicy() != null) {
-            change.setDiskFullPolicy(policy(settings.diskFullPolicy()));
-        }
+        Optional.ofNullable(settings.retention()).map(Descriptions::millis).ifPresent(change::setRetentionMs);
+        Optional.ofNullable(settings.retentionBytes()).ifPresent(change::setRetentionBytes);
+        Optional.ofNullable(settings.flush()).map(Descriptions::wire).ifPresent(change::setFlush);
+        Optional.ofNullable(settings.maxMessageBytes()).ifPresent(change::setMaxMessageBytes);
+        Optional.ofNullable(settings.dedupeWindow()).map(Duration::toMillis).ifPresent(change::setDedupeWindowMs);
+        Optional.ofNullable(settings.diskFullPolicy()).map(Descriptions::policy).ifPresent(change::setDiskFullPolicy);
         if (settings.permission() != null) {
             change.setWriteDisabled(lacks(settings.permission(), TopicPermission.WRITE_ONLY))
                     .setReadDisabled(lacks(settings.permission(), TopicPermission.READ_ONLY));
         }
-        if (settings.dedupeRetries() != null) {
-            change.setDedupeRetries(settings.dedupeRetries());
-        }
-        if (settings.localRetention() != null) {
-            change.setLocalRetentionMs(localMillis(settings.localRetention()));
-        }
-        if (settings.localRetentionBytes() != null) {
-            change.setLocalRetentionBytes(settings.localRetentionBytes());
-        }
-        if (settings.standbyReplicas() != null) {
-            change.setStandbyReplicas(settings.standbyReplicas());
-        }
-        return change.build();
+        Optional.ofNullable(settings.dedupeRetries()).ifPresent(change::setDedupeRetries);
+        Optional.ofNullable(settings.localRetention())
+                .map(Descriptions::localMillis)
+                .ifPresent(change::setLocalRetentionMs);
+        Optional.ofNullable(settings.localRetentionBytes()).ifPresent(change::setLocalRetentionBytes);
+        Optional.ofNullable(settings.standbyReplicas()).ifPresent(change::setStandbyReplicas);
+        return change;
     }
 
     /** Rounds up, since 0 means off. */

@@ -4,13 +4,13 @@ import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupDescription;
-import io.raftmq.client.GroupSettings;
 import io.raftmq.client.HiddenRefusal;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.consumer.OffsetCalls;
 import io.raftmq.client.net.Blocking;
+import io.raftmq.client.settings.GroupTable;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterGroupRequest;
@@ -18,21 +18,20 @@ import io.raftmq.client.wire.proto.DeleteGroupRequest;
 import io.raftmq.client.wire.proto.DescribeGroupRequest;
 import io.raftmq.client.wire.proto.DescribeGroupResponse;
 import io.raftmq.client.wire.proto.FetchOffsetResponse;
+import io.raftmq.client.wire.proto.GroupSettings;
 import io.raftmq.client.wire.proto.ListGroupsRequest;
 import io.raftmq.client.wire.proto.ListRefusalsRequest;
 import io.raftmq.client.wire.proto.Subscription;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Consumer groups: looked at, changed and deleted, and how far they are. Thread-safe. */
 final class GroupCalls {
-    private static final int DEFAULTS_LEVEL = 5;
-    private static final int CANARIES_LEVEL = 5;
-
     private final MetadataCalls metadata;
     private final TopicCalls topics;
     private final OffsetCalls offsets;
@@ -83,25 +82,21 @@ final class GroupCalls {
         }
     }
 
+    /** One request, which the metadata leader applies or refuses as a whole. */
     GroupSettings alter(String group, GroupSettings change) {
-        if (change.defaults() != null) {
-            topics.requireUpgraded("choosing a group's defaults", DEFAULTS_LEVEL, List.of());
-        }
-        if (Boolean.TRUE.equals(change.paused())) {
-            topics.requireUpgraded("pausing a group", List.of());
-        }
-        AlterGroupRequest request = AlterGroupRequest.newBuilder()
-                .setGroup(group)
-                .setChange(GroupSettingsWire.of(change))
-                .build();
-        return GroupSettingsWire.from(metadata.call(ApiKey.ALTER_GROUP, request).getSettings());
+        topics.requireUpgraded(GroupTable.CHANGE, change, List.of());
+        AlterGroupRequest request =
+                AlterGroupRequest.newBuilder().setGroup(group).setChange(change).build();
+        return metadata.call(ApiKey.ALTER_GROUP, request).getSettings();
     }
 
-    void setCanaryProperty(String group, String property) {
-        topics.requireUpgraded("setting a canary property", CANARIES_LEVEL, List.of());
-        AlterGroupRequest.Builder request = AlterGroupRequest.newBuilder().setGroup(group);
-        request.getChangeBuilder().setCanaryProperty(property);
-        metadata.call(ApiKey.ALTER_GROUP, request.build());
+    Map<String, String> alter(String group, Map<String, String> change) {
+        return GroupTable.CHANGE.format(
+                alter(group, GroupTable.CHANGE.parse(change).build()));
+    }
+
+    Optional<GroupSettings> settings(String group) {
+        return find(group).map(DescribeGroupResponse::getSettings);
     }
 
     GroupCanaries canaries(String group) {

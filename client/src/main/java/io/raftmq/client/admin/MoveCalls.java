@@ -1,42 +1,19 @@
 package io.raftmq.client.admin;
 
-import io.raftmq.client.FailureCode;
 import io.raftmq.client.MoveProgress;
-import io.raftmq.client.RaftMqException;
 import io.raftmq.client.RebalancePlan;
-import io.raftmq.client.TopicDescription;
 import io.raftmq.client.wire.ApiKey;
-import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.PlanRebalanceRequest;
 import io.raftmq.client.wire.proto.PlanRebalanceResponse;
 import io.raftmq.client.wire.proto.RebalanceRequest;
-import io.raftmq.client.wire.proto.TopicInfo;
-import io.raftmq.client.wire.proto.TopicSettingsChange;
 import java.util.List;
 
-/** Rebalancing and replication factors: changes that the cluster carries out in the background. Thread-safe. */
+/** Rebalancing, which the cluster carries out in the background. Thread-safe. */
 final class MoveCalls {
     private final MetadataCalls calls;
 
     MoveCalls(MetadataCalls calls) {
         this.calls = calls;
-    }
-
-    TopicDescription setReplicationFactor(String topic, int replicas) {
-        AlterTopicRequest request = AlterTopicRequest.newBuilder()
-                .setName(topic)
-                .setChange(TopicSettingsChange.newBuilder().setReplicationFactor(replicas))
-                .build();
-        TopicInfo after = calls.call(ApiKey.ALTER_TOPIC, request).getTopic();
-        if (after.getSettings().getReplicationFactor() != replicas) { // an older broker ignores the field
-            throw new RaftMqException(
-                    FailureCode.FEATURE_LEVEL,
-                    false,
-                    false,
-                    "the replication factor of topic " + topic
-                            + " is unchanged: upgrade all nodes and raise the feature level to 3 first");
-        }
-        return Descriptions.topic(after);
     }
 
     RebalancePlan plan() {

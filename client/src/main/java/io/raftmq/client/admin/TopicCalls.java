@@ -1,29 +1,31 @@
 package io.raftmq.client.admin;
 
 import com.google.protobuf.ByteString;
-import io.raftmq.client.DiskFullPolicy;
+import com.google.protobuf.Message;
+import io.raftmq.client.ConfiguredTopic;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
-import io.raftmq.client.TopicPermission;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.client.settings.SettingTable;
+import io.raftmq.client.settings.TopicTable;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.DeleteTopicRequest;
 import io.raftmq.client.wire.proto.TopicInfo;
+import io.raftmq.client.wire.proto.TopicSettingsChange;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
 /** Topics: made, looked at, changed and deleted. Thread-safe. */
 final class TopicCalls {
-    private static final int SETTINGS_LEVEL = 4;
-    private static final int BACKLOG_LIMIT_LEVEL = 5;
-
     private final MetadataCalls metadata;
 
     TopicCalls(MetadataCalls metadata) {
@@ -31,7 +33,13 @@ final class TopicCalls {
     }
 
     TopicDescription create(String name, int partitions, TopicSettings settings) {
-        checkLevel(name, settings);
+        TopicSettingsChange.Builder all = Descriptions.change(settings);
+        Optional.ofNullable(settings.replicationFactor()).ifPresent(all::setReplicationFactor);
+        return create(name, partitions, all).topic();
+    }
+
+    ConfiguredTopic create(String name, int partitions, TopicSettingsChange.Builder settings) {
+        requireUpgraded(TopicTable.CREATION, settings.build(), List.of(name));
         UUID creation = UUID.randomUUID();
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
                 .setName(name)
@@ -40,9 +48,10 @@ final class TopicCalls {
                         .putLong(creation.getLeastSignificantBits())
                         .flip()))
                 .setPartitions(partitions)
-                .setSettings(Descriptions.wire(settings))
+                .setSettings(TopicTable.forCreation(settings.build()))
                 .build();
-        return Descriptions.topic(metadata.call(ApiKey.CREATE_TOPIC, request).getTopic());
+        return Descriptions.configured(
+                metadata.call(ApiKey.CREATE_TOPIC, request).getTopic());
     }
 
     List<String> list() {
@@ -104,23 +113,29 @@ final class TopicCalls {
                         new RaftMqException(FailureCode.UNKNOWN_TOPIC, false, false, "there is no topic " + topic));
     }
 
-    TopicDescription alter(String name, int partitions, TopicSettings change) {
-        checkLevel(name, change);
+    /** One request, which the metadata leader applies or refuses as a whole. */
+    ConfiguredTopic alter(String name, int partitions, TopicSettingsChange.Builder change) {
+        requireUpgraded(TopicTable.CHANGE, change.build(), List.of(name));
+        if (change.hasMessageType()
+                && change.getMessageType().isEmpty()
+                && !newest(name).getSettings().getMessageType().equals(LiteTopics.MESSAGE_TYPE)) {
+            change.clearMessageType(); // turning lite topics off keeps another message type
+        }
         AlterTopicRequest request = AlterTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions)
-                .setChange(Descriptions.change(change))
+                .setChange(change)
                 .build();
-        return Descriptions.topic(metadata.call(ApiKey.ALTER_TOPIC, request).getTopic());
+        return Descriptions.configured(
+                metadata.call(ApiKey.ALTER_TOPIC, request).getTopic());
     }
 
-    void setBacklogLimit(String name, long messages) {
-        if (messages != -1) {
-            requireUpgraded("a backlog limit", BACKLOG_LIMIT_LEVEL, List.of(name));
-        }
-        AlterTopicRequest.Builder request = AlterTopicRequest.newBuilder().setName(name);
-        request.getChangeBuilder().setBacklogLimit(messages);
-        metadata.call(ApiKey.ALTER_TOPIC, request.build());
+    /** By a change of nothing, since the metadata leader answers it: other nodes may still know an older state. */
+    private TopicInfo newest(String name) {
+        return metadata.call(
+                        ApiKey.ALTER_TOPIC,
+                        AlterTopicRequest.newBuilder().setName(name).build())
+                .getTopic();
     }
 
     long backlogLimit(String name) {
@@ -137,11 +152,9 @@ final class TopicCalls {
         metadata.call(ApiKey.DELETE_TOPIC, request);
     }
 
-    /** By a change of nothing, since the metadata leader answers it: other nodes may still know the topic before this one. */
     private long newestUid(String name) {
-        AlterTopicRequest nothing = AlterTopicRequest.newBuilder().setName(name).build();
         try {
-            return metadata.call(ApiKey.ALTER_TOPIC, nothing).getTopic().getUid();
+            return newest(name).getUid();
         } catch (RaftMqException e) {
             if (e.code() != FailureCode.FORBIDDEN) {
                 throw e;
@@ -154,29 +167,12 @@ final class TopicCalls {
         }
     }
 
-    private void checkLevel(String topic, TopicSettings settings) {
-        if (settings.diskFullPolicy() != null && settings.diskFullPolicy() != DiskFullPolicy.DEFAULT) {
-            requireUpgraded("a topic's disk-full policy", List.of(topic));
-        }
-        if (settings.localRetentionBytes() != null
-                || (settings.localRetention() != null
-                        && !settings.localRetention().isZero())) {
-            requireUpgraded("tiered storage", List.of(topic));
-        }
-        if (settings.standbyReplicas() != null) {
-            requireUpgraded("a topic's standby replicas", List.of(topic));
-        }
-        if (Boolean.TRUE.equals(settings.dedupeRetries())) {
-            requireUpgraded("storing retries once", List.of(topic));
-        }
-        if (settings.permission() != null && settings.permission() != TopicPermission.READ_WRITE) {
-            requireUpgraded("a topic's permission", List.of(topic));
-        }
-    }
-
-    /** A metadata leader of 0.2.0 would ignore a newer setting and report success. */
-    void requireUpgraded(String setting, List<String> topics) {
-        requireUpgraded(setting, SETTINGS_LEVEL, topics);
+    /** An older metadata leader would ignore a newer setting, apply the others and report success. */
+    void requireUpgraded(SettingTable<?> table, Message change, List<String> topics) {
+        table.rows().stream()
+                .filter(row -> row.levelFor(change) > 0)
+                .max(Comparator.comparingInt(row -> row.levelFor(change)))
+                .ifPresent(row -> requireUpgraded(row.feature(), row.levelFor(change), topics));
     }
 
     void requireUpgraded(String setting, int level, List<String> topics) {

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Previews deletions in a topic, and trims it. A plan is the topic's uid and an offset per partition: {@code 7,0:120,1:95}. Thread-safe. */
 final class TrimCalls {
+    private static final int TRIM_LEVEL = 4;
     private static final int IN_FLIGHT = 128;
     /** A topic with an offline partition must still be easy to delete. */
     private static final Duration BRIEF_WAIT = Duration.ofSeconds(5);
@@ -100,7 +101,7 @@ final class TrimCalls {
     }
 
     private TopicDescription trimmable(String name) {
-        topics.requireUpgraded("trimming a topic", List.of(name));
+        topics.requireUpgraded("trimming a topic", TRIM_LEVEL, List.of(name));
         return topics.known(name);
     }
 

@@ -65,6 +65,7 @@ final class Commands {
         }
         for (Class<?> type : needed) {
             CommandLine command = new CommandLine(type, line.getFactory());
+            SettingOptions.addTo(command);
             line.addSubcommand(command);
             CommandLine list = command.getSubcommands().get("list");
             if (list != null) {

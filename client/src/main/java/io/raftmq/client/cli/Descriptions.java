@@ -2,6 +2,7 @@ package io.raftmq.client.cli;
 
 import io.raftmq.client.ClusterDescription;
 import io.raftmq.client.ClusterSettings;
+import io.raftmq.client.ConfiguredTopic;
 import io.raftmq.client.CurrentMessage;
 import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupDescription;
@@ -14,12 +15,13 @@ import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.cli.support.Units;
 import io.raftmq.client.ops.GroupReport;
-import io.raftmq.client.ops.Syntax;
-import io.raftmq.client.ops.TopicOps;
 import io.raftmq.client.ops.json.ClusterJson;
 import io.raftmq.client.ops.json.GroupJson;
 import io.raftmq.client.ops.json.Json;
 import io.raftmq.client.ops.json.TopicJson;
+import io.raftmq.client.settings.GroupSettingsWire;
+import io.raftmq.client.settings.GroupTable;
+import io.raftmq.client.settings.SettingSyntax;
 import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.text.Counts;
@@ -81,14 +83,15 @@ final class Descriptions {
         return Shown.of(table.toString(), TopicJson.PLACEMENT.jsonArray(all));
     }
 
-    static Shown topic(TopicOps.Described topic) {
+    static Shown topic(ConfiguredTopic topic) {
         return Shown.of(text(topic, null), TopicJson.TOPIC.json(topic));
     }
 
     /** @param inherited the disk-full policy of a topic that sets none; null if it is not known */
-    static String text(TopicOps.Described described, @Nullable String inherited) {
+    static String text(ConfiguredTopic described, @Nullable String inherited) {
         TopicDescription topic = described.topic();
         TopicSettings settings = topic.settings();
+        String backlogLimit = described.settings().getOrDefault("backlog-limit", "none");
         return "topic " + topic.name() + " (uid " + Long.toHexString(topic.uid()) + ") (" + topic.uid()
                 + " in logs and object names)"
                 + ", replicas " + settings.replicationFactor()
@@ -103,8 +106,8 @@ final class Descriptions {
                         : ", disk-full policy " + settings.diskFullPolicy())
                 + (inherited == null ? "" : ", disk-full policy " + inherited + " (inherited)")
                 + (settings.dedupeRetries() == null ? "" : ", dedupe retries")
-                + (described.lite() ? ", lite topics" : "")
-                + (described.backlogLimit() < 0 ? "" : ", backlog limit " + described.backlogLimit())
+                + (described.settings().containsKey("lite") ? ", lite topics" : "")
+                + (backlogLimit.equals("none") ? "" : ", backlog limit " + backlogLimit)
                 + (settings.permission() == null ? "" : ", permission " + settings.permission()) + "\n"
                 + partitions(List.of(topic)).text();
     }
@@ -143,7 +146,7 @@ final class Descriptions {
                 + ", members " + group.members()
                 + ", lag " + report.lag() + (filtered > 0 ? ", dropped by the filter " + filtered : "") + "\nsettings: "
                 + (group.classic() ? classicText(group.settings()) : text(group.settings()))
-                + liteText(report.lite()) + text(report.canaries())
+                + liteText(report.settings()) + text(report.canaries())
                 + report.refusals().stream()
                         .map(refusal -> "\n" + GroupReport.text(refusal))
                         .collect(Collectors.joining())
@@ -168,7 +171,10 @@ final class Descriptions {
     }
 
     /** Continues a line of settings. */
-    static String liteText(@Nullable LiteGroupSettings lite) {
+    static String liteText(Map<String, String> settings) {
+        LiteGroupSettings lite = GroupSettingsWire.from(
+                        GroupTable.CHANGE.parse(settings).getLite())
+                .orElse(null);
         if (lite == null) {
             return "";
         }
@@ -221,7 +227,7 @@ final class Descriptions {
             return "none (the group only commits offsets)";
         }
         RetryPolicy retry = settings.retry();
-        return "retry " + (retry == null ? "unknown" : Syntax.stableText(retry))
+        return "retry " + (retry == null ? "unknown" : SettingSyntax.stableText(retry))
                 + ", max attempts " + settings.maxAttempts()
                 + ", when exhausted " + settings.whenExhausted()
                 + ", consume timeout " + retention(settings.consumeTimeout())

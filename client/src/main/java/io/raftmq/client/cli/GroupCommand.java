@@ -4,7 +4,6 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupSettings;
-import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.OffsetMove;
 import io.raftmq.client.RaftMqClient;
@@ -19,16 +18,17 @@ import io.raftmq.client.ops.Warned;
 import io.raftmq.client.ops.json.GroupJson;
 import io.raftmq.client.ops.json.ResultJson;
 import io.raftmq.client.ops.search.IdResolver;
+import io.raftmq.client.settings.GroupSettingsWire;
+import io.raftmq.client.settings.GroupTable;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -135,19 +135,13 @@ final class GroupCommand {
     @Command(description = "Changes the given settings of a group. Also works before its first consumer starts.")
     int alter(
             @Parameters(paramLabel = "GROUP", description = "Consumer group") String group,
-            @ArgGroup(validate = false) @Nullable GroupSettingsOptions settings,
             @Mixin DeletionOptions options)
             throws IOException {
-        GroupSettings change = GroupSettingsOptions.change(settings);
+        Map<String, String> change = root.settings();
         try (RaftMqClient client = root.connect()) {
             Supplier<Loss> loss = () -> Losses.ofAlteringGroup(client.admin(), group, change);
             if (options.allowsChange(root, loss, "Shorten the dead letter retention of " + group + "?")) {
-                root.print(change(
-                        client.admin(),
-                        group,
-                        change,
-                        GroupSettingsOptions.canaryProperty(settings),
-                        GroupSettingsOptions.lite(settings)));
+                root.print(change(client.admin(), group, change));
             }
         }
         return ExitCodes.OK;
@@ -155,55 +149,47 @@ final class GroupCommand {
 
     @Command(description = "Stops deliveries to a group. Its consumers finish what they have received, and wait.")
     int pause(@Parameters(paramLabel = "GROUP", description = "Consumer group") String group) {
-        return change(group, GroupSettings.unchanged().withPaused(true));
+        return root.show(admin -> change(admin, group, Map.of(GroupTable.PAUSED, "true")));
     }
 
     @Command(description = "Ends a group's pause. Running consumers continue by themselves.")
     int resume(@Parameters(paramLabel = "GROUP", description = "Consumer group") String group) {
-        return change(group, GroupSettings.unchanged().withPaused(false));
+        return root.show(admin -> change(admin, group, Map.of(GroupTable.PAUSED, "false")));
     }
 
-    private int change(String group, GroupSettings change) {
-        return root.show(admin -> change(admin, group, change, null, LiteGroupSettings.unchanged()));
-    }
-
-    private Shown change(
-            Admin admin, String group, GroupSettings change, @Nullable String canaryProperty, LiteGroupSettings lite) {
+    private Shown change(Admin admin, String group, Map<String, String> change) {
         Optional<GroupDescription> before = admin.describeGroup(group);
-        Warned<GroupSettings> altered = GroupOps.alter(admin, group, change, canaryProperty, lite);
-        boolean changesLite = !lite.equals(LiteGroupSettings.unchanged());
-        GroupSettings now = root.warnOf(altered);
-        if (change.equals(GroupSettings.unchanged()) && canaryProperty == null && !changesLite) {
+        Warned<Map<String, String>> altered = GroupOps.alter(admin, group, change);
+        Map<String, String> values = root.warnOf(altered);
+        GroupSettings now =
+                GroupSettingsWire.from(GroupTable.CHANGE.parse(values).build());
+        if (change.isEmpty()) {
             root.warn(Warned.NOTHING_GIVEN);
         }
         before.ifPresent(known -> warnOfNoEffect(known, change));
-
-        boolean classic = before.isPresent() && before.get().classic();
-        boolean brief = classic
-                && (change.paused() != null || (canaryProperty != null && change.equals(GroupSettings.unchanged())));
+        boolean pauses = change.containsKey(GroupTable.PAUSED);
+        String canaryProperty = change.get(GroupTable.CANARY_PROPERTY);
+        long liteChanges = change.keySet().stream().filter(GroupTable::isLite).count();
+        boolean brief = before.isPresent()
+                && before.get().classic()
+                && (pauses || (canaryProperty != null && change.size() == 1 + liteChanges));
         String text = (brief ? Descriptions.classicText(now) : Descriptions.text(now))
-                + (changesLite ? Descriptions.liteText(admin.liteSettings(group).orElse(null)) : "")
+                + (liteChanges > 0 ? Descriptions.liteText(values) : "")
                 + (canaryProperty == null
                         ? ""
                         : ", canary property " + (canaryProperty.isEmpty() ? "none" : canaryProperty));
-        String unused =
-                altered.warnings().isEmpty() || change.paused() == null ? "" : ", but no consumer has joined it";
-        return Shown.of("group " + group + ": " + text + unused, GroupJson.SETTINGS.json(now));
+        String unused = altered.warnings().isEmpty() || !pauses ? "" : ", but no consumer has joined it";
+        return Shown.of("group " + group + ": " + text + unused, GroupJson.SETTINGS.json(values));
     }
 
-    private void warnOfNoEffect(GroupDescription group, GroupSettings change) {
-        if (Objects.equals(change.paused(), Boolean.TRUE.equals(group.settings().paused()))) {
-            root.warn("nothing changed: the group was " + (Boolean.TRUE.equals(change.paused()) ? "already" : "not")
-                    + " paused");
+    private void warnOfNoEffect(GroupDescription group, Map<String, String> change) {
+        boolean paused = Boolean.TRUE.equals(group.settings().paused());
+        if (Boolean.toString(paused).equals(change.get(GroupTable.PAUSED))) {
+            root.warn("nothing changed: the group was " + (paused ? "already" : "not") + " paused");
         }
         if (group.classic()
-                && Stream.of(
-                                change.retry(),
-                                change.maxAttempts(),
-                                change.whenExhausted(),
-                                change.consumeTimeout(),
-                                change.expiredTo())
-                        .anyMatch(Objects::nonNull)) {
+                && Stream.of("retry", "max-attempts", "when-exhausted", "consume-timeout", "expired-to")
+                        .anyMatch(change::containsKey)) {
             root.warn(
                     "this group's classic RocketMQ consumers have their own retry and timeout settings, which take precedence");
         }

@@ -2,9 +2,7 @@ package io.raftmq.client.cli;
 
 import io.raftmq.client.ClientOptions;
 import io.raftmq.client.RaftMqClient;
-import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.cli.support.Units;
-import io.raftmq.client.ops.Syntax;
 import io.raftmq.client.wire.text.Arguments;
 import io.raftmq.client.wire.text.Terminal;
 import java.io.FileDescriptor;
@@ -87,7 +85,6 @@ public final class RaftMqCli {
                 })
                 .setParameterExceptionHandler(new Failures(root))
                 .setExecutionExceptionHandler(new Failures(root))
-                .registerConverter(RetryPolicy.class, value -> Units.parse(value, Syntax::retryPolicy))
                 .registerConverter(Duration.class, Units::duration);
         HelpCommand.layOut(line);
         try {

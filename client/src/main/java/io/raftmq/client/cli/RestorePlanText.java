@@ -6,8 +6,8 @@ import io.raftmq.client.cli.backup.Transfer;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Table;
 import io.raftmq.client.cli.support.Units;
-import io.raftmq.client.ops.Syntax;
 import io.raftmq.client.ops.json.Json;
+import io.raftmq.client.settings.SettingSyntax;
 import io.raftmq.client.wire.proto.BackupManifest;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.RestoreSurvey;
@@ -50,7 +50,7 @@ final class RestorePlanText {
                     "replicas",
                     copies,
                     "retention",
-                    Syntax.stableText(kept),
+                    SettingSyntax.stableText(kept),
                     "bytes",
                     bytes));
         }

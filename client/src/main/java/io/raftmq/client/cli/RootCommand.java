@@ -82,6 +82,8 @@ final class RootCommand {
             description = "How long to retry before failing, e.g. 500ms or 2m. Default: 30s")
     private Duration timeout = Duration.ofSeconds(30);
 
+    private Map<String, String> settings = Map.of();
+
     @Option(
             names = "--tls",
             scope = ScopeType.INHERIT,
@@ -167,6 +169,7 @@ final class RootCommand {
             level.matchedOptions()
                     .forEach(option -> given.add(option.longestName().substring(2)));
             MonthWarnings.of(level).forEach(this::warn);
+            settings = SettingOptions.given(level);
         }
     }
 
@@ -297,6 +300,11 @@ final class RootCommand {
 
     Profiles profiles() {
         return new Profiles(surroundings.profiles());
+    }
+
+    /** The topic or group settings on the command line, by key. */
+    Map<String, String> settings() {
+        return settings;
     }
 
     Duration timeout() {

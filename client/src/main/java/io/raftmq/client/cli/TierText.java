@@ -10,6 +10,7 @@ import io.raftmq.client.cli.support.Units;
 import io.raftmq.client.ops.UsageTotals;
 import io.raftmq.client.wire.Printable;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 
 /** Describes a topic's tiered storage. The texts are empty for a topic without it. */
@@ -42,9 +43,10 @@ final class TierText {
     }
 
     /** Warns a user who has just given a local retention if it will not have the expected effect. */
-    static void warnAfterChange(RootCommand root, Admin admin, TopicSettings given, TopicDescription topic) {
+    static void warnAfterChange(RootCommand root, Admin admin, Map<String, String> given, TopicDescription topic) {
         TopicSettings now = topic.settings();
-        if (now.localRetention() == null || (given.localRetention() == null && given.localRetentionBytes() == null)) {
+        if (now.localRetention() == null
+                || !(given.containsKey("local-retention") || given.containsKey("local-retention-bytes"))) {
             return;
         }
         Duration time = Objects.requireNonNull(now.retention());

@@ -1,13 +1,10 @@
 package io.raftmq.client.cli;
 
 import io.raftmq.client.Admin;
+import io.raftmq.client.ConfiguredTopic;
 import io.raftmq.client.Deletion;
-import io.raftmq.client.DiskFullPolicy;
-import io.raftmq.client.FlushMode;
 import io.raftmq.client.RaftMqClient;
 import io.raftmq.client.TopicDescription;
-import io.raftmq.client.TopicPermission;
-import io.raftmq.client.TopicSettings;
 import io.raftmq.client.cli.support.Leaders;
 import io.raftmq.client.cli.support.Shown;
 import io.raftmq.client.cli.support.Units;
@@ -17,14 +14,16 @@ import io.raftmq.client.ops.TopicOps;
 import io.raftmq.client.ops.UsageTotals;
 import io.raftmq.client.ops.Warned;
 import io.raftmq.client.ops.json.ResultJson;
+import io.raftmq.client.settings.TopicTable;
+import io.raftmq.client.wire.proto.TopicSettingsChange;
 import io.raftmq.client.wire.text.Counts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -64,25 +63,14 @@ final class TopicCommand {
                             description = "Partition count, 1 to 10,000; default 4")
                     int partitions,
             @Option(
-                            names = "--replicas",
-                            paramLabel = "N",
-                            description = "Replication factor; default 3, or the number of nodes if fewer")
-                    @Nullable
-                    Integer replicas,
-            @ArgGroup(validate = false) @Nullable Settings settings,
-            @Option(
                             names = "--if-not-exists",
                             description = "Succeed if the topic already exists, even with different settings")
                     boolean ifNotExists) {
         return root.show(admin -> {
-            TopicSettings wanted = settings(settings);
-            if (replicas != null) {
-                wanted = wanted.withReplicationFactor(replicas);
-            }
-            var created = TopicOps.create(admin, name, partitions, wanted, extras(settings), ifNotExists);
-            created.ifPresent(made -> TierText.warnAfterChange(root, admin, settings(settings), made.topic()));
+            var created = TopicOps.create(admin, name, partitions, root.settings(), ifNotExists);
+            created.ifPresent(made -> TierText.warnAfterChange(root, admin, root.settings(), made.topic()));
             TopicDescription led = Leaders.await(admin, name, root.timeout());
-            return Descriptions.topic(created.map(made -> new TopicOps.Described(led, made.backlogLimit(), made.lite()))
+            return Descriptions.topic(created.map(made -> new ConfiguredTopic(led, made.settings()))
                     .orElseGet(() -> TopicOps.describe(admin, led)));
         });
     }
@@ -130,22 +118,17 @@ final class TopicCommand {
                             defaultValue = "0",
                             description = "New partition count; can only increase")
                     int partitions,
-            @Option(
-                            names = "--replicas",
-                            paramLabel = "N",
-                            description = "New replication factor; the partitions follow in the background")
-                    @Nullable
-                    Integer replicas,
-            @ArgGroup(validate = false) @Nullable Settings settings,
             @Mixin DeletionOptions options)
             throws IOException {
+        Map<String, String> settings = root.settings();
+        TopicSettingsChange.Builder change = TopicTable.CHANGE.parse(settings);
         try (RaftMqClient client = root.connect()) {
-            Supplier<Loss> loss = () -> Losses.ofAlteringTopic(client.admin(), name, settings(settings));
+            Supplier<Loss> loss = () -> Losses.ofAlteringTopic(client.admin(), name, settings);
             if (!options.allowsChange(root, loss, "Shorten the retention of " + name + "?")) {
                 return ExitCodes.OK;
             }
-            if (replicas != null) {
-                confirmErasure(client.admin(), name, replicas, options.confirmation);
+            if (change.hasReplicationFactor()) {
+                confirmErasure(client.admin(), name, change.getReplicationFactor(), options.confirmation);
             }
             int before = partitions == 0
                     ? 0
@@ -153,20 +136,19 @@ final class TopicCommand {
                             .describeTopic(name)
                             .map(known -> known.partitions().size())
                             .orElse(0);
-            var altered =
-                    TopicOps.alter(client.admin(), name, partitions, settings(settings), extras(settings), replicas);
+            var altered = client.admin().alterTopicSettings(name, partitions, settings);
             root.print(Descriptions.topic(altered));
-            TierText.warnAfterChange(root, client.admin(), settings(settings), altered.topic());
+            TierText.warnAfterChange(root, client.admin(), settings, altered.topic());
             if (before > 0 && partitions > before) {
                 root.warn(
                         "partition keys and queue selectors now map to other partitions, so a key's new messages can overtake"
                                 + " its unconsumed ones; message groups and dedupe keys stay where they are");
             }
-            if (partitions == 0 && replicas == null && settings == null) {
+            if (partitions == 0 && settings.isEmpty()) {
                 root.warn(Warned.NOTHING_GIVEN);
             }
-            Duration retention = settings(settings).retention();
-            if (retention != null && !retention.isNegative() && retention.toHours() == 0) {
+            Duration retention = Duration.ofMillis(change.getRetentionMs());
+            if (change.hasRetentionMs() && !retention.isNegative() && retention.toHours() == 0) {
                 root.warn("messages older than " + Units.text(retention)
                         + " are now deleted, consumed or not (m means minutes)");
             }
@@ -245,121 +227,5 @@ final class TopicCommand {
                     + TopicOps.toleratedFailures(replicas) + " of its nodes are down");
             confirmation.ask(root, "Lower the replication factor of " + name + " to " + replicas + "?");
         }
-    }
-
-    private static TopicOps.Extras extras(@Nullable Settings given) {
-        return given == null ? TopicOps.Extras.NONE : new TopicOps.Extras(given.backlogLimit, given.lite);
-    }
-
-    private static TopicSettings settings(@Nullable Settings given) {
-        return given == null
-                ? TopicSettings.defaults()
-                : new TopicSettings(
-                        null,
-                        given.retention,
-                        given.retentionBytes,
-                        given.flush,
-                        given.maxMessageBytes,
-                        given.dedupeWindow,
-                        given.diskFullPolicy,
-                        given.permission,
-                        given.dedupeRetries,
-                        given.localRetention,
-                        given.localRetentionBytes,
-                        given.standbyReplicas);
-    }
-
-    /** What can be set when a topic is created and later. */
-    static final class Settings {
-        @Option(
-                names = "--retention",
-                paramLabel = "DURATION",
-                description = "How long messages are kept, or 'none' for no limit")
-        private @Nullable Duration retention;
-
-        @Option(
-                names = "--retention-bytes",
-                paramLabel = "SIZE",
-                converter = Units.RetentionSizeConverter.class,
-                description = "Maximum size retained per partition, or 'none' for no limit")
-        private @Nullable Long retentionBytes;
-
-        @Option(
-                names = "--local-retention",
-                paramLabel = "DURATION|off",
-                converter = Units.LocalRetentionConverter.class,
-                description =
-                        "Turns tiered storage on: older messages are kept only in the object store. 'off' stops uploads; 'none' leaves only the size limit")
-        private @Nullable Duration localRetention;
-
-        @Option(
-                names = "--local-retention-bytes",
-                paramLabel = "SIZE",
-                converter = Units.RetentionSizeConverter.class,
-                description =
-                        "Turns tiered storage on: the size kept on local disks per partition, or 'none' for no size limit")
-        private @Nullable Long localRetentionBytes;
-
-        @Option(
-                names = "--standby-replicas",
-                paramLabel = "N",
-                description = "Copies of each partition in the standby site; default 1, and 0 for none")
-        private @Nullable Integer standbyReplicas;
-
-        @Option(
-                names = "--flush",
-                description =
-                        "Flush mode (whether a send is acknowledged before or after fsync): ${COMPLETION-CANDIDATES}")
-        private @Nullable FlushMode flush;
-
-        @Option(
-                names = "--max-message-bytes",
-                paramLabel = "SIZE",
-                converter = Units.MessageSizeConverter.class,
-                description = "Maximum message size; larger messages are rejected")
-        private @Nullable Integer maxMessageBytes;
-
-        @Option(
-                names = "--dedupe-window",
-                paramLabel = "DURATION",
-                description = "How long dedupe keys are retained; default 4h")
-        private @Nullable Duration dedupeWindow;
-
-        @Option(
-                names = "--disk-full-policy",
-                paramLabel = "POLICY",
-                description =
-                        "When most replicas lack disk space: DELETE the oldest unconsumed messages, REFUSE sends, or DEFAULT to follow disk.full.policy")
-        private @Nullable DiskFullPolicy diskFullPolicy;
-
-        @Option(
-                names = "--permission",
-                paramLabel = "PERMISSION",
-                description =
-                        "Whether the topic serves consumers and takes sends: ${COMPLETION-CANDIDATES}. READ_ONLY stops writes")
-        private @Nullable TopicPermission permission;
-
-        @Option(
-                names = "--dedupe-retries",
-                arity = "0..1",
-                fallbackValue = "true",
-                paramLabel = "true|false",
-                description = "Store the retries of RocketMQ's classic producers once")
-        private @Nullable Boolean dedupeRetries;
-
-        @Option(
-                names = "--backlog-limit",
-                paramLabel = "N|none",
-                converter = Units.BacklogLimitConverter.class,
-                description = "Refuse sends while a consumer group lags by more than N messages in this topic")
-        private @Nullable Long backlogLimit;
-
-        @Option(
-                names = "--lite",
-                arity = "0..1",
-                fallbackValue = "true",
-                paramLabel = "true|false",
-                description = "The topic is a parent of lite topics, and each message must name one")
-        private @Nullable Boolean lite;
     }
 }

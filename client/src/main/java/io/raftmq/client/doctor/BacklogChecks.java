@@ -27,7 +27,7 @@ public final class BacklogChecks {
         for (BacklogExcess excess : excesses(reports.stream())) {
             findings.add(
                     Severity.WARNING,
-                    "backlog-limit",
+                    Problem.BACKLOG.with(),
                     Printable.line(
                             "topic " + excess.getTopic() + " refuses sends: group " + excess.getGroup() + " lags by "
                                     + excess.getLag() + " messages, and the backlog limit is " + excess.getLimit()),

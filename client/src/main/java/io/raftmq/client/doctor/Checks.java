@@ -27,7 +27,6 @@ public final class Checks {
     private final List<NodeReport> reports = new ArrayList<>();
     private final Map<String, List<Integer>> versions = new TreeMap<>();
     private final List<Integer> standbysDown = new ArrayList<>();
-    private int responding;
 
     private Checks(MetadataResponse metadata) {
         this.metadata = metadata;
@@ -38,6 +37,23 @@ public final class Checks {
      * @param nodes by id
      */
     public static Diagnosis run(MetadataResponse metadata, Map<Integer, NodeFacts> nodes, long nowMs) {
+        int partitions = metadata.getTopicsList().stream()
+                .mapToInt(TopicInfo::getPartitionsCount)
+                .sum();
+        long responding = metadata.getNodesList().stream()
+                .filter(node ->
+                        nodes.getOrDefault(node.getId(), NodeFacts.NOT_ASKED).responds())
+                .count();
+        return new Diagnosis(
+                metadata.getClusterId(),
+                metadata.getNodesCount(),
+                (int) responding,
+                partitions,
+                find(metadata, nodes, nowMs).stream().map(Found::finding).toList());
+    }
+
+    /** The findings of {@link #run}, with what the console needs to translate them. */
+    public static List<Found> find(MetadataResponse metadata, Map<Integer, NodeFacts> nodes, long nowMs) {
         Checks checks = new Checks(metadata);
         metadata.getNodesList()
                 .forEach(node -> checks.checkNode(node, nodes.getOrDefault(node.getId(), NodeFacts.NOT_ASKED), nowMs));
@@ -58,22 +74,13 @@ public final class Checks {
         checks.checkVersions();
         checks.checkNamespaces();
         DefaultsChecks.run(checks.reports, checks.findings);
-        int partitions = metadata.getTopicsList().stream()
-                .mapToInt(TopicInfo::getPartitionsCount)
-                .sum();
-        return new Diagnosis(
-                metadata.getClusterId(),
-                metadata.getNodesCount(),
-                checks.responding,
-                partitions,
-                checks.findings.mostSevereFirst());
+        return checks.findings.mostSevereFirst();
     }
 
     private void checkNode(NodeInfo node, NodeFacts facts, long nowMs) {
         int id = node.getId();
         // Without a metadata leader nobody keeps track of which nodes are alive.
         boolean heard = metadata.getMetaLeader() >= 0 && node.getAlive();
-        responding += facts.responds() ? 1 : 0;
         if (facts.responds() || heard) {
             up.add(id);
         }
@@ -82,7 +89,7 @@ public final class Checks {
         } else if (!facts.responds()) {
             findings.add(
                     WARNING,
-                    "node-down",
+                    Problem.NODE.with(facts.failure()),
                     id,
                     "does not respond" + (heard ? ", although the cluster counts it as alive: " : ": ")
                             + facts.failure(),
@@ -94,7 +101,7 @@ public final class Checks {
         } else if (metadata.getMetaLeader() >= 0 && !node.getAlive()) {
             findings.add(
                     WARNING,
-                    "node-isolated",
+                    Problem.ISOLATED.with(),
                     id,
                     "responds, but its heartbeats do not reach the metadata leader",
                     "If it has not just started, check the network between the nodes, and read its log.");
@@ -111,14 +118,14 @@ public final class Checks {
                     .add(id);
             findings.add(
                     INFO,
-                    "not-checked",
+                    Problem.OLDER_RELEASE.with(),
                     id,
                     "runs an older release, so its host and replica lag were not checked",
                     "Upgrade it, or look at its /metrics and /health/ready." + see("upgrades"));
         } else if (facts.status() == NodeFacts.Status.REFUSED) {
             findings.add(
                     WARNING,
-                    "not-checked",
+                    Problem.NO_REPORT.with(facts.failure()),
                     id,
                     "did not report on its host: " + facts.failure(),
                     metadata.getMetaLeader() < 0
@@ -137,27 +144,27 @@ public final class Checks {
         if (metadata.getNodesCount() == 0) {
             findings.add(
                     CRITICAL,
-                    "metadata-quorum",
+                    Problem.NO_METADATA.with(),
                     "the node that responded has no metadata yet, so nothing else was checked",
                     "It needs a quorum to learn the metadata. Start the other nodes, or name one of them in --bootstrap.");
         } else if (!voters.isEmpty() && votersUp * 2 <= voters.size()) {
             findings.add(
                     CRITICAL,
-                    "metadata-quorum",
+                    Problem.METADATA_QUORUM.with(votersUp, voters.size()),
                     "the metadata group has no quorum: " + state,
                     "Restart the nodes that are down, with their data directories. If those are lost, do not empty any other directory."
                             + see("recovery"));
         } else if (metadata.getMetaLeader() < 0) {
             findings.add(
                     CRITICAL,
-                    "metadata-quorum",
+                    Problem.METADATA.with(),
                     "the metadata group has no leader, although " + state,
                     "An election takes seconds, so check again. If it lasts, check that the nodes reach each other's Raft ports, and read their logs.");
         } else if ((votersUp - 1) * 2 <= voters.size()) {
             boolean degraded = votersUp < voters.size();
             findings.add(
                     degraded ? WARNING : INFO,
-                    "metadata-quorum",
+                    Problem.METADATA_AT_RISK.with(votersUp, voters.size()),
                     "the metadata group loses its quorum if one node fails: " + state,
                     degraded
                             ? "Bring the missing nodes back before you stop another one."
@@ -173,7 +180,7 @@ public final class Checks {
         if (!separating.isEmpty() && separating.size() < reports.size()) {
             findings.add(
                     CRITICAL,
-                    "namespaces",
+                    Problem.NAMESPACES.with(separating),
                     "rocketmq.namespaces is on only on nodes " + separating
                             + ", so a client with a namespace reaches different topics through the others",
                     "Set it for all nodes with raftmq config set rocketmq.namespaces=true.");
@@ -186,7 +193,7 @@ public final class Checks {
             versions.forEach((version, ids) -> each.add(version + " on " + ids));
             findings.add(
                     WARNING,
-                    "versions",
+                    Problem.VERSIONS.with(String.join(", ", versions.keySet())),
                     "the nodes run different versions: " + String.join(", ", each),
                     "Finish the rolling upgrade." + see("upgrades"));
         }
@@ -197,7 +204,7 @@ public final class Checks {
         if (metadata.getFeatureLevel() < supported) {
             findings.add(
                     INFO,
-                    "feature-level",
+                    Problem.FEATURE_LEVEL.with(metadata.getFeatureLevel(), supported),
                     "the cluster is at feature level " + metadata.getFeatureLevel() + ", but all nodes support "
                             + supported,
                     "When you no longer need to downgrade, run raftmq cluster alter --feature-level " + supported + "."

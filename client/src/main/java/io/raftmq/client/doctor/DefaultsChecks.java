@@ -23,7 +23,7 @@ final class DefaultsChecks {
                     : " on nodes " + alike.stream().map(NodeReport::getNodeId).toList();
             findings.add(
                     Severity.INFO,
-                    "defaults",
+                    Problem.DEFAULTS.with(first.getDefaultsRelease(), first.getNewestRelease()),
                     "the cluster keeps the defaults of " + first.getDefaultsRelease() + where + ". With those of "
                             + first.getNewestRelease() + ": " + String.join("; ", changes),
                     "If your programs allow that, run raftmq config set defaults.release=" + first.getNewestRelease()

@@ -12,20 +12,22 @@ import java.util.stream.Collectors;
 final class Findings {
     private static final int MAX_NAMED = 5;
 
-    private final List<Finding> found = new ArrayList<>();
+    private final List<Found> found = new ArrayList<>();
 
-    void add(Severity severity, String check, String problem, String advice) {
-        found.add(new Finding(severity, check, -1, problem, advice));
+    void add(Severity severity, Problem.Case what, String problem, String advice) {
+        found.add(new Found(what, new Finding(severity, what.problem().check(), -1, problem, advice)));
     }
 
     /** @param predicate continues "node N" */
-    void add(Severity severity, String check, int node, String predicate, String advice) {
-        found.add(new Finding(severity, check, node, "node " + node + " " + predicate, advice));
+    void add(Severity severity, Problem.Case what, int node, String predicate, String advice) {
+        found.add(new Found(
+                what, new Finding(severity, what.problem().check(), node, "node " + node + " " + predicate, advice)));
     }
 
-    List<Finding> mostSevereFirst() {
+    List<Found> mostSevereFirst() {
         return found.stream()
-                .sorted(Comparator.comparing(Finding::severity).reversed())
+                .sorted(Comparator.comparing((Found each) -> each.finding().severity())
+                        .reversed())
                 .toList();
     }
 

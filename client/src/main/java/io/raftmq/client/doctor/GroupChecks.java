@@ -17,7 +17,7 @@ final class GroupChecks {
         if (!paused.isEmpty()) {
             findings.add(
                     Severity.INFO,
-                    "paused-group",
+                    Problem.PAUSED.with(),
                     "paused groups receive nothing, while retention continues: " + Findings.some(paused),
                     "End a pause with raftmq group resume." + Findings.see("pause"));
         }
@@ -29,7 +29,7 @@ final class GroupChecks {
         if (!stuck.isEmpty()) {
             findings.add(
                     Severity.WARNING,
-                    "stuck-group",
+                    Problem.STUCK.with(),
                     "consumers have held a message for over " + STUCK_MINUTES + " minutes, in the groups "
                             + Findings.some(stuck),
                     "raftmq group current names the client and the message." + Findings.see("on-call"));

@@ -11,8 +11,8 @@ import io.raftmq.client.wire.proto.ScrubState;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The checks that need only one node's report. The console's overview uses the same conditions. */
-public final class HostChecks {
+/** The checks that need only one node's report. */
+final class HostChecks {
 
     private static final long STALL_MS = 5_000;
     private static final long CLOCK_OFFSET_MS = 2_000;
@@ -37,44 +37,27 @@ public final class HostChecks {
         this.findings = findings;
     }
 
-    public static boolean hasHungDisk(NodeReport report) {
-        return report.getDiskStalledMs() >= STALL_MS;
-    }
-
-    public static boolean hasCorruption(NodeReport report) {
-        return report.getScrub().getEntriesUnrepairable() > 0
-                || report.getScrub().getCorruptFiles() > 0;
-    }
-
-    public static boolean hasWrongClock(NodeReport report) {
-        return Math.abs(report.getClockOffsetMs()) > CLOCK_OFFSET_MS;
-    }
-
-    public static boolean hasExpiringCertificate(NodeReport report, long nowMs) {
-        return report.getCertificateExpiryMs() > 0
-                && report.getCertificateExpiryMs() - nowMs < CERTIFICATE_NOTICE.toMillis();
-    }
-
     /** @param maxReplicas the node's replica limit; 0 if it has none */
     void run(int maxReplicas, long nowMs) {
         checkDisk();
         checkData();
         checkLimits(maxReplicas);
-        if (hasWrongClock(report)) {
+        if (Math.abs(report.getClockOffsetMs()) > CLOCK_OFFSET_MS) {
             long offset = report.getClockOffsetMs();
             findings.add(
                     WARNING,
-                    "clock",
+                    Problem.CLOCK.with(Duration.ofMillis(Math.abs(offset))),
                     node,
                     "has a clock that is " + Math.abs(offset) + " ms " + (offset > 0 ? "ahead of" : "behind")
                             + " the other nodes'",
                     "Fix time synchronization on the machine; the node needs no restart." + see("recovery"));
         }
-        if (hasExpiringCertificate(report, nowMs)) {
+        if (report.getCertificateExpiryMs() > 0
+                && report.getCertificateExpiryMs() - nowMs < CERTIFICATE_NOTICE.toMillis()) {
             boolean expired = report.getCertificateExpiryMs() <= nowMs;
             findings.add(
                     expired ? CRITICAL : WARNING,
-                    "certificate",
+                    Problem.CERTIFICATE.with(Instant.ofEpochMilli(report.getCertificateExpiryMs())),
                     node,
                     "has a TLS certificate that " + (expired ? "expired" : "expires") + " at "
                             + Instant.ofEpochMilli(report.getCertificateExpiryMs()),
@@ -85,10 +68,10 @@ public final class HostChecks {
     private void checkDisk() {
         SpaceChecks.checkNode(report, findings);
         HostState host = report.getHost();
-        if (hasHungDisk(report)) {
+        if (report.getDiskStalledMs() >= STALL_MS) {
             findings.add(
                     CRITICAL,
-                    "fsync",
+                    Problem.STALL.with(Duration.ofMillis(report.getDiskStalledMs())),
                     node,
                     "has been waiting for its disk for " + report.getDiskStalledMs() + " ms",
                     "Check the disk and the kernel's log. The node catches up when the disk responds again."
@@ -96,7 +79,7 @@ public final class HostChecks {
         } else if (host.getLogWrites() >= MIN_WRITES && host.getLogWriteP99Micros() > SLOW_WRITE_MICROS) {
             findings.add(
                     WARNING,
-                    "fsync",
+                    Problem.SLOW_DISK.with(host.getLogWriteP99Micros() / 1_000),
                     node,
                     "takes more than " + host.getLogWriteP99Micros() / 1_000
                             + " ms for at least 1% of its recent log writes",
@@ -110,17 +93,17 @@ public final class HostChecks {
         if (report.getQuarantinedCount() > 0) {
             findings.add(
                     CRITICAL,
-                    "quarantine",
+                    Problem.QUARANTINE.with(report.getQuarantinedCount()),
                     node,
                     "has replicas that are quarantined or have failed: " + report.getQuarantinedCount()
                             + "; the first because: " + report.getQuarantined(0).getReason(),
                     "Read the node's log and check its disk. A quarantined replica is rebuilt once all others are healthy; do not empty the directory."
                             + see("recovery"));
         }
-        if (hasCorruption(report)) {
+        if (report.getScrub().getEntriesUnrepairable() > 0 || report.getScrub().getCorruptFiles() > 0) {
             findings.add(
                     CRITICAL,
-                    "corruption",
+                    Problem.CORRUPT.with(),
                     node,
                     "has unrepaired corruption (log entries: " + scrub.getEntriesUnrepairable() + ", files: "
                             + scrub.getCorruptFiles() + ")",
@@ -130,14 +113,14 @@ public final class HostChecks {
         if (report.hasHost() && intervalMs <= 0) {
             findings.add(
                     INFO,
-                    "scrub",
+                    Problem.SCRUB_OFF.with(),
                     node,
                     "does not scrub its files",
                     "Set scrub.interval, or run raftmq node scrub regularly." + see("scrub"));
         } else if (scrub.getAgeMs() > SCRUB_AGE.toMillis() && scrub.getAgeMs() / 2 > intervalMs) {
             findings.add(
                     WARNING,
-                    "scrub",
+                    Problem.SCRUB_OVERDUE.with(Duration.ofMillis(scrub.getAgeMs())),
                     node,
                     "has not completed a scrub for "
                             + Duration.ofMillis(scrub.getAgeMs()).toDays() + " days",
@@ -152,7 +135,7 @@ public final class HostChecks {
         if (limit > 0 && (limit < MIN_FILE_LIMIT || open * 100.0 / limit > OPEN_FILES_PERCENT)) {
             findings.add(
                     WARNING,
-                    "file-limit",
+                    Problem.FILE_LIMIT.with(open, limit),
                     node,
                     "may open " + limit + " files, and has " + open + " open",
                     "Raise the limit (LimitNOFILE, ulimit -n) and restart the node. Each connection takes one descriptor, and each log segment four.");
@@ -163,7 +146,7 @@ public final class HostChecks {
                 && report.getReplicas() * 100L >= (long) maxReplicas * REPLICAS_PERCENT) {
             findings.add(
                     WARNING,
-                    "replica-limit",
+                    Problem.REPLICA_LIMIT.with(report.getReplicas(), maxReplicas),
                     node,
                     "holds " + report.getReplicas() + " of at most " + maxReplicas + " replicas",
                     "Give the node more heap, add a node, or delete unused topics." + see("sizing"));

@@ -24,8 +24,13 @@ final class LimitChecks {
                     continue;
                 }
                 if (use.getSubject().isEmpty()) {
-                    String check = use.getLimit().equals("replicas") ? "replica-limit" : "limit";
-                    findings.add(WARNING, check, report.getNodeId(), predicate(use), advice(use));
+                    Problem problem = use.getLimit().equals("replicas") ? Problem.REPLICA_LIMIT : Problem.NODE_LIMIT;
+                    findings.add(
+                            WARNING,
+                            problem.with(use.getUsed(), use.getMax(), use.getLimit()),
+                            report.getNodeId(),
+                            predicate(use),
+                            advice(use));
                 } else {
                     named.merge(
                             List.of(use.getLimit(), use.getSubject()), use, (a, b) -> percent(a) >= percent(b) ? a : b);
@@ -33,7 +38,11 @@ final class LimitChecks {
             }
         }
         for (LimitUse use : named.values()) {
-            findings.add(WARNING, "limit", Printable.line(use.getSubject()) + " " + predicate(use), advice(use));
+            findings.add(
+                    WARNING,
+                    Problem.LIMIT.with(use.getSubject(), use.getUsed(), use.getMax(), use.getLimit()),
+                    Printable.line(use.getSubject()) + " " + predicate(use),
+                    advice(use));
         }
     }
 

@@ -59,14 +59,14 @@ final class PartitionChecks {
         if (!offline.isEmpty()) {
             findings.add(
                     CRITICAL,
-                    "partition-quorum",
+                    Problem.OFFLINE.with(offline.size(), some(offline)),
                     "partitions that a recovery left offline: " + some(offline),
                     "Restore them from a backup, or delete their topics." + see("lost-majority"));
         }
         if (!withoutQuorum.isEmpty()) {
             findings.add(
                     CRITICAL,
-                    "partition-quorum",
+                    Problem.NO_QUORUM.with(withoutQuorum.size(), some(withoutQuorum)),
                     "partitions without a quorum: " + some(withoutQuorum),
                     "Restart the nodes that are down, with their data directories. If those are lost, do not empty any other directory."
                             + see("recovery"));
@@ -74,14 +74,14 @@ final class PartitionChecks {
         if (!withoutLeader.isEmpty()) {
             findings.add(
                     CRITICAL,
-                    "partition-leader",
+                    Problem.LEADERLESS.with(withoutLeader.size(), some(withoutLeader)),
                     "partitions without a known leader: " + some(withoutLeader),
                     "An election takes seconds, so check again. If it lasts, check that the nodes reach each other's Raft ports, and read their logs.");
         }
         if (!underReplicated.isEmpty()) {
             findings.add(
                     WARNING,
-                    "under-replicated",
+                    Problem.UNDER_REPLICATED.with(underReplicated.size()),
                     "partitions with a replica that is down, missing or behind: " + some(underReplicated),
                     "Restart the nodes that are down, or replace lost ones with empty nodes, and let them catch up. Until then stop no other node."
                             + see("recovery"));
@@ -92,7 +92,7 @@ final class PartitionChecks {
         if (!fewReplicas.isEmpty() && serving >= SAFE_REPLICAS) {
             findings.add(
                     INFO,
-                    "replication-factor",
+                    Problem.FEW_REPLICAS.with(some(fewReplicas)),
                     "topics that are unavailable when one node fails: " + some(fewReplicas),
                     "Use a replication factor of 3 for data that matters." + see("rebalance"));
         }

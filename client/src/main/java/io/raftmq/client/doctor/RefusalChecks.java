@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Refusals that clients hide from their applications. */
 final class RefusalChecks {
-    private static final String CHECK = "refused-client";
+
     private static final int MAX_FINDINGS = 10;
 
     private RefusalChecks() {}
@@ -19,7 +19,7 @@ final class RefusalChecks {
         for (RefusalInfo row : rows.subList(0, Math.min(MAX_FINDINGS, rows.size()))) {
             findings.add(
                     severity(row),
-                    CHECK,
+                    Problem.REFUSED.with(),
                     Printable.line(problem(row)),
                     Printable.line(row.getAdvice()) + Findings.see("troubleshooting"));
         }
@@ -31,7 +31,7 @@ final class RefusalChecks {
                     .toList();
             findings.add(
                     severity(rows.get(MAX_FINDINGS)),
-                    CHECK,
+                    Problem.REFUSED.with(),
                     "more clients were refused, of the groups " + Findings.some(groups),
                     "Run raftmq group describe for each, or read the nodes' logs.");
         }

@@ -25,7 +25,8 @@ final class SiteChecks {
                     StalledSwitch.advice(status.sites().get(1), status.sites().get(0));
             findings.add(
                     stalled.isPresent() ? CRITICAL : INFO,
-                    "site-switch",
+                    (stalled.isPresent() ? Problem.SWITCH_STALLED : Problem.SWITCHING)
+                            .with(status.switchingFrom(), status.active()),
                     "the cluster is switching from site " + status.switchingFrom() + " to site " + status.active(),
                     stalled.orElse("Follow it with raftmq site switch " + status.active()) + "." + PAGE);
             return;
@@ -34,7 +35,7 @@ final class SiteChecks {
         if (!hasMetadataLeader && active.unreachable().equals(active.nodes())) {
             findings.add(
                     CRITICAL,
-                    "active-site",
+                    Problem.ACTIVE_SITE.with(active.name()),
                     "no node of the active site " + active.name() + " responds",
                     "It may only be cut off from here. If it is lost, raftmq site promote " + status.standby()
                             + " shows what a promotion would lose." + PAGE);
@@ -42,7 +43,7 @@ final class SiteChecks {
         if (!down.isEmpty()) {
             findings.add(
                     WARNING,
-                    "standby-down",
+                    Problem.STANDBY_DOWN.with(status.standby(), down),
                     "nodes of the standby site " + status.standby() + " are down or cut off: " + some(down)
                             + lag(status),
                     "Their copies fall behind. Restart them, or repair the link between the sites." + PAGE);
@@ -66,7 +67,7 @@ final class SiteChecks {
         if (!incomplete.isEmpty()) {
             findings.add(
                     WARNING,
-                    "standby-incomplete",
+                    Problem.STANDBY_INCOMPLETE.with(incomplete.size()),
                     "partitions without a complete copy in site " + status.standby() + ": " + some(incomplete),
                     "A promotion would lose messages of these. First copies take time; if it lasts, check the standby nodes' disk space and replica limits."
                             + PAGE);
@@ -74,7 +75,7 @@ final class SiteChecks {
         if (!late.isEmpty()) {
             findings.add(
                     WARNING,
-                    "standby-lag",
+                    Problem.STANDBY_LAG.with(late.size()),
                     "standby copies whose lag is over a minute or unknown: " + some(late) + lag(status),
                     "Check the link between the sites, and the standby nodes' disks. raftmq site status has the figures."
                             + PAGE);

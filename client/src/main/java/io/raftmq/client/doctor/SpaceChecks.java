@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Disk space: which nodes run out of it, and what was deleted for lack of it. The console uses the same conditions. */
+/** Disk space: which nodes run out of it, and what was deleted for lack of it.  */
 public final class SpaceChecks {
     private static final int DISK_PERCENT = 80;
     private static final long RECENT_MS = Duration.ofDays(1).toMillis();
@@ -26,14 +26,14 @@ public final class SpaceChecks {
 
     private SpaceChecks() {}
 
-    public static boolean lacksDiskSpace(NodeReport report) {
+    private static boolean lacksDiskSpace(NodeReport report) {
         return report.getDiskFull()
                 || report.getDiskUsedPercent() >= DISK_PERCENT
                 || report.getDisk().getShortOfSpace()
                 || report.getDisk().getFilling();
     }
 
-    public static int waitingReplicas(NodeReport report) {
+    private static int waitingReplicas(NodeReport report) {
         return report.getDisk().getPausedReplicas() + report.getDisk().getAbsentReplicas();
     }
 
@@ -71,16 +71,19 @@ public final class SpaceChecks {
     }
 
     /** Whether unconsumed messages went within the last day. */
-    public static boolean isRecentLoss(EarlyDeletion row, long nowMs) {
+    private static boolean isRecentLoss(EarlyDeletion row, long nowMs) {
         return row.getUnconsumed() > 0 && nowMs - row.getLastUnconsumedMs() < RECENT_MS;
     }
 
     static void checkNode(NodeReport report, Findings findings) {
         DiskState disk = report.getDisk();
         if (lacksDiskSpace(report)) {
+            Problem space = report.getDiskFull()
+                    ? Problem.DISK_FULL
+                    : disk.getSecondsLeft() > 0 ? Problem.DISK_FILLING : Problem.DISK;
             findings.add(
                     report.getDiskFull() ? CRITICAL : WARNING,
-                    "disk-space",
+                    space.with(report.getDiskUsedPercent(), Duration.ofSeconds(disk.getSecondsLeft())),
                     report.getNodeId(),
                     "uses " + report.getDiskUsedPercent() + "% of its disk or of log.max.bytes" + outlook(report)
                             + settings(disk),
@@ -90,7 +93,7 @@ public final class SpaceChecks {
         if (waitingReplicas(report) > 0) {
             findings.add(
                     WARNING,
-                    "replicas-waiting",
+                    Problem.WAITING.with(waitingReplicas(report)),
                     report.getNodeId(),
                     "has replicas that are paused (" + disk.getPausedReplicas() + ") or wait to be copied back ("
                             + disk.getAbsentReplicas() + "), and room for " + (disk.getRoomBytes() >> 20) + " MiB"
@@ -125,9 +128,11 @@ public final class SpaceChecks {
         List<String> topics = new ArrayList<>();
         List<String> groups = new ArrayList<>();
         List<String> consumed = new ArrayList<>();
+        long lost = 0;
         for (EarlyDeletion row : deletions(reports.stream())) {
             boolean total = row.getGroup().isEmpty();
             if (isRecentLoss(row, nowMs) && total) {
+                lost += row.getUnconsumed();
                 topics.add(row.getUnconsumed() + " of " + row.getTopic());
             } else if (isRecentLoss(row, nowMs)) {
                 groups.add(row.getGroup() + " lost " + row.getUnconsumed() + " of " + row.getTopic());
@@ -138,7 +143,7 @@ public final class SpaceChecks {
         if (!topics.isEmpty()) {
             findings.add(
                     WARNING,
-                    "early-deletion",
+                    Problem.DELETED.with(lost),
                     "unconsumed messages were deleted for lack of disk space: " + some(topics)
                             + (groups.isEmpty() ? "" : "; by group: " + some(groups)),
                     "The leaders' logs have the offsets. Add space. To refuse sends instead, run raftmq config set disk.full.policy=refuse."
@@ -147,7 +152,7 @@ public final class SpaceChecks {
         if (!consumed.isEmpty()) {
             findings.add(
                     INFO,
-                    "early-deletion",
+                    Problem.DELETED_CONSUMED.with(),
                     "consumed messages were deleted before their retention ended: " + some(consumed),
                     "They can no longer be replayed. Add space, or shorten retention." + see(PAGE));
         }

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Tiered storage: the store, the uploads and the objects. The console uses the same conditions. */
-public final class TierChecks {
+/** Tiered storage: the store, the uploads and the objects.  */
+final class TierChecks {
     private static final long GRACE_MS = Duration.ofMinutes(15).toMillis();
     private static final int STAMP_LEVEL = 5;
     private static final String PAGE = "tiered-storage";
@@ -26,7 +26,7 @@ public final class TierChecks {
     private TierChecks() {}
 
     /** The partitions whose upload is overdue. A lag of up to {@code tier.chunk.age} is normal. */
-    public static List<LedPartition> overdue(NodeReport report, long nowMs) {
+    private static List<LedPartition> overdue(NodeReport report, long nowMs) {
         return report.getPartitionsList().stream()
                 .filter(each -> each.getOldestUnarchivedMs() > 0
                         && nowMs - each.getOldestUnarchivedMs() - GRACE_MS > report.getTierChunkAgeMs())
@@ -48,7 +48,7 @@ public final class TierChecks {
             if (first != null && !first.getTierStore().equals(report.getTierStore())) {
                 findings.add(
                         WARNING,
-                        "tier-store",
+                        Problem.TIER_STORES.with(report.getTierStore(), first.getTierStore()),
                         report.getNodeId(),
                         "uses the store " + report.getTierStore() + ", but node " + first.getNodeId() + " uses "
                                 + first.getTierStore(),
@@ -63,7 +63,7 @@ public final class TierChecks {
         if (!report.getTierFailure().isEmpty()) {
             findings.add(
                     WARNING,
-                    "tier-store",
+                    Problem.TIER_STORE.with(report.getTierFailure()),
                     node,
                     "cannot use the object store: " + report.getTierFailure(),
                     "Readers of archived messages wait, and the disk fills. Check the store, and the node's tier settings."
@@ -72,7 +72,7 @@ public final class TierChecks {
         if (!report.getTierConflict().isEmpty()) {
             findings.add(
                     CRITICAL,
-                    "tier-owner",
+                    Problem.TIER_OWNER.with(report.getTierConflict()),
                     node,
                     "has stopped uploading and deleting: " + report.getTierConflict(),
                     "Give a copy of a cluster its own store, and all nodes of a site the same one. If this store is complete and meant for this cluster, run raftmq cluster claim-store."
@@ -87,7 +87,7 @@ public final class TierChecks {
                     .toList();
             findings.add(
                     WARNING,
-                    "tier-lag",
+                    Problem.TIER_LAG.with(late.size()),
                     node,
                     "is behind with the uploads of " + some(topics),
                     "This is normal while a newly tiered topic uploads its history; raftmq topic describe shows the progress. Otherwise check the store and the node's log."
@@ -96,7 +96,7 @@ public final class TierChecks {
         if (report.getTierDamagedObjectsCount() > 0) {
             findings.add(
                     CRITICAL,
-                    "tier-damage",
+                    Problem.TIER_DAMAGE.with(report.getTierDamagedObjects(0)),
                     node,
                     "found archived objects missing, corrupt or unreadable: "
                             + some(report.getTierDamagedObjectsList()),

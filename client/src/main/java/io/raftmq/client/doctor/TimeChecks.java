@@ -24,7 +24,10 @@ final class TimeChecks {
                     topics.stream().mapToLong(SuspendedExpiry::getLeftMs).min().orElseThrow();
             findings.add(
                     WARNING,
-                    "expiry-suspended",
+                    Problem.EXPIRY.with(
+                            Duration.ofMillis(leftMs),
+                            sum(topics, SuspendedExpiry::getMessages),
+                            sum(topics, SuspendedExpiry::getDeadLetters)),
                     "after a jump in time or an outage, at least "
                             + Counts.of(
                                     sum(topics, SuspendedExpiry::getMessages),
@@ -53,7 +56,7 @@ final class TimeChecks {
             if (errorMs != 0) {
                 findings.add(
                         WARNING,
-                        "partition-clock",
+                        Problem.PARTITION_CLOCK.with(Duration.ofMillis(Math.abs(errorMs))),
                         report.getNodeId(),
                         "leads a partition whose time is " + seconds(Math.abs(errorMs))
                                 + (errorMs > 0

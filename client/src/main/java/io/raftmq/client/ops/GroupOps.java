@@ -11,13 +11,12 @@ import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupDescription.Progress;
 import io.raftmq.client.GroupLedger;
-import io.raftmq.client.GroupSettings;
-import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.LiteTopicDescription;
 import io.raftmq.client.OffsetMove;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
+import io.raftmq.client.settings.GroupTable;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.text.NearestName;
 import java.time.Duration;
@@ -47,31 +46,22 @@ public final class GroupOps {
     }
 
     /** Settings may precede a group's first consumer, so a name that none has used is only warned of. */
-    public static Warned<GroupSettings> alter(Admin admin, String group, GroupSettings change) {
-        List<String> warnings = hasHadConsumers(admin, group) ? List.of() : List.of(unusedName(admin, group));
-        return new Warned<>(admin.alterGroup(group, change), warnings);
-    }
-
-    /** @param canaryProperty null to leave it; it is set first, because the group's mode may refuse it */
-    public static Warned<GroupSettings> alter(
-            Admin admin, String group, GroupSettings change, @Nullable String canaryProperty, LiteGroupSettings lite) {
-        if (canaryProperty != null) {
-            admin.setCanaryProperty(group, canaryProperty);
+    public static Warned<Map<String, String>> alter(Admin admin, String group, Map<String, String> change) {
+        List<String> warnings = new ArrayList<>();
+        if (!hasHadConsumers(admin, group)) {
+            warnings.add(unusedName(admin, group));
         }
-        if (lite.equals(LiteGroupSettings.unchanged())) {
-            return alter(admin, group, change);
+        Map<String, String> now = admin.alterGroupSettings(group, change);
+        if (change.keySet().stream().anyMatch(GroupTable::isLite)) {
+            missingParent(admin, change.get(GroupTable.BIND_TOPIC), now).ifPresent(warnings::add);
         }
-        admin.alterLiteSettings(group, lite);
-        Warned<GroupSettings> altered = alter(admin, group, change);
-        List<String> warnings = new ArrayList<>(altered.warnings());
-        missingParent(admin, group, lite.bindTopic()).ifPresent(warnings::add);
-        return new Warned<>(altered.value(), warnings);
+        return new Warned<>(now, warnings);
     }
 
     /** A lite consumer that is refused for this may not say why. */
-    private static Optional<String> missingParent(Admin admin, String group, @Nullable String topic) {
+    private static Optional<String> missingParent(Admin admin, @Nullable String topic, Map<String, String> now) {
         if (topic == null) {
-            return admin.liteSettings(group).isPresent()
+            return GroupTable.isBound(now)
                     ? Optional.empty()
                     : Optional.of("lite settings have no effect until the group is bound with --lite-bind-topic");
         }
@@ -86,8 +76,8 @@ public final class GroupOps {
                         + topic + " --lite");
     }
 
-    public static Warned<GroupSettings> setPaused(Admin admin, String group, boolean paused) {
-        return alter(admin, group, GroupSettings.unchanged().withPaused(paused));
+    public static Warned<Map<String, String>> setPaused(Admin admin, String group, boolean paused) {
+        return alter(admin, group, Map.of(GroupTable.PAUSED, Boolean.toString(paused)));
     }
 
     private static boolean hasHadConsumers(Admin admin, String group) {

@@ -8,7 +8,6 @@ import io.raftmq.client.GroupDescription.Mode;
 import io.raftmq.client.GroupDescription.Progress;
 import io.raftmq.client.GroupSettings;
 import io.raftmq.client.HiddenRefusal;
-import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.wire.Printable;
 import io.raftmq.client.wire.SystemTopic;
@@ -25,7 +24,7 @@ public record GroupReport(
         List<Progress> progress,
         List<HiddenRefusal> refusals,
         GroupCanaries canaries,
-        @Nullable LiteGroupSettings lite) {
+        Map<String, String> settings) {
     /** Also describes a group that only commits offsets. A null topic means all of the group's topics. */
     public static GroupReport read(Admin admin, String name, @Nullable String topic) {
         Optional<GroupDescription> registered = admin.describeGroup(name);
@@ -45,12 +44,7 @@ public record GroupReport(
                                     .map(first -> "; " + text(first))
                                     .orElse(""));
         }
-        return new GroupReport(
-                group,
-                progress,
-                refusals,
-                admin.groupCanaries(name),
-                admin.liteSettings(name).orElse(null));
+        return new GroupReport(group, progress, refusals, admin.groupCanaries(name), admin.groupSettings(name));
     }
 
     /** The member that owns or reads a partition; empty if none. */

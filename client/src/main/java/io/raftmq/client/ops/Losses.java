@@ -3,13 +3,16 @@ package io.raftmq.client.ops;
 import io.raftmq.client.Admin;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.FailureCode;
-import io.raftmq.client.GroupSettings;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.admin.ClusterAdmin;
+import io.raftmq.client.settings.GroupTable;
+import io.raftmq.client.settings.TopicTable;
+import io.raftmq.client.wire.proto.TopicSettingsChange;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,15 @@ public final class Losses {
     }
 
     /** {@link Loss#NONE} unless the change shortens the retention. */
-    public static Loss ofAlteringTopic(Admin admin, String topic, TopicSettings change) {
+    public static Loss ofAlteringTopic(Admin admin, String topic, Map<String, String> values) {
+        TopicSettingsChange.Builder given = TopicTable.CHANGE.parse(values);
+        TopicSettings change = new TopicSettings(
+                null,
+                given.hasRetentionMs() ? Duration.ofMillis(given.getRetentionMs()) : null,
+                given.hasRetentionBytes() ? given.getRetentionBytes() : null,
+                null,
+                null,
+                null);
         if (change.retention() == null && change.retentionBytes() == null) {
             return Loss.NONE;
         }
@@ -50,9 +61,10 @@ public final class Losses {
     }
 
     /** {@link Loss#NONE} unless the change shortens the dead letter retention. */
-    public static Loss ofAlteringGroup(Admin admin, String group, GroupSettings change) {
-        Duration kept = change.deadLetterRetention();
-        if (kept == null
+    public static Loss ofAlteringGroup(Admin admin, String group, Map<String, String> values) {
+        var change = GroupTable.CHANGE.parse(values);
+        Duration kept = Duration.ofMillis(change.getDeadLetterRetentionMs());
+        if (!change.hasDeadLetterRetentionMs()
                 || admin.describeGroup(group)
                         .filter(now ->
                                 isLower(millis(kept), millis(now.settings().deadLetterRetention())))

@@ -1,15 +1,16 @@
 package io.raftmq.client.ops;
 
 import io.raftmq.client.Admin;
+import io.raftmq.client.ConfiguredTopic;
 import io.raftmq.client.Deletion;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.RaftMqException;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
-import io.raftmq.client.TopicSettings;
 import io.raftmq.client.wire.text.Times;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -22,32 +23,14 @@ public final class TopicOps {
     /** What a trim deleted, or would delete. */
     public record Trim(Deletion deletion, boolean dryRun) {}
 
-    /** @param backlogLimit -1 for none */
-    public record Described(TopicDescription topic, long backlogLimit, boolean lite) {}
-
-    /** The settings that {@link TopicSettings} lacks, each of which takes a call of its own. Null leaves one unchanged. */
-    public record Extras(
-            @Nullable Long backlogLimit, @Nullable Boolean lite) {
-        public static final Extras NONE = new Extras(null, null);
-
-        private void applyTo(Admin admin, String topic) {
-            if (lite != null) {
-                admin.setLiteTopics(topic, lite);
-            }
-            if (backlogLimit != null) {
-                admin.setBacklogLimit(topic, backlogLimit);
-            }
-        }
-    }
-
     private TopicOps() {}
 
-    public static Described describe(Admin admin, String name) {
+    public static ConfiguredTopic describe(Admin admin, String name) {
         return describe(admin, existing(admin, name));
     }
 
-    public static Described describe(Admin admin, TopicDescription topic) {
-        return new Described(topic, admin.backlogLimit(topic.name()), admin.hasLiteTopics(topic.name()));
+    public static ConfiguredTopic describe(Admin admin, TopicDescription topic) {
+        return new ConfiguredTopic(topic, admin.topicSettings(topic.name()));
     }
 
     public static TopicDescription existing(Admin admin, String name) {
@@ -57,58 +40,16 @@ public final class TopicOps {
     }
 
     /** Empty if the topic exists and {@code ifNotExists} allows that. */
-    public static Optional<Described> create(
-            Admin admin, String name, int partitions, TopicSettings settings, Extras extras, boolean ifNotExists) {
+    public static Optional<ConfiguredTopic> create(
+            Admin admin, String name, int partitions, Map<String, String> settings, boolean ifNotExists) {
         try {
-            TopicDescription created = admin.createTopic(name, partitions, settings);
-            return Optional.of(complete(admin, created, extras));
+            return Optional.of(admin.createTopicWithSettings(name, partitions, settings));
         } catch (RaftMqException e) {
             if (ifNotExists && e.code() == FailureCode.TOPIC_EXISTS) {
                 return Optional.empty();
             }
             throw e;
         }
-    }
-
-    private static Described complete(Admin admin, TopicDescription created, Extras extras) {
-        try {
-            extras.applyTo(admin, created.name());
-            return new Described(
-                    created,
-                    Objects.requireNonNullElse(extras.backlogLimit(), -1L),
-                    Boolean.TRUE.equals(extras.lite()));
-        } catch (RaftMqException e) {
-            throw new RaftMqException(
-                    e.code(),
-                    false,
-                    e.outcomeUnknown(),
-                    "topic " + created.name() + " was created, but not with all its settings: " + e.getMessage(),
-                    e);
-        }
-    }
-
-    /**
-     * Changes the replication factor last, because that may erase replicas, which must not happen if another change is refused.
-     *
-     * @param partitions 0 keeps the count
-     */
-    public static Described alter(
-            Admin admin,
-            String name,
-            int partitions,
-            TopicSettings settings,
-            Extras extras,
-            @Nullable Integer replicas) {
-        TopicDescription altered = admin.alterTopic(name, partitions, settings);
-        extras.applyTo(admin, name);
-        if (replicas != null) {
-            admin.setReplicationFactor(name, replicas);
-            altered = existing(admin, name);
-        }
-        return new Described(
-                altered,
-                Objects.requireNonNullElseGet(extras.backlogLimit(), () -> admin.backlogLimit(name)),
-                Objects.requireNonNullElseGet(extras.lite(), () -> admin.hasLiteTopics(name)));
     }
 
     /**

@@ -18,6 +18,7 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.LeaderHint;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,28 @@ class AdminTest {
                 .isInstanceOfSatisfying(
                         RaftMqException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.TOPIC_EXISTS));
         assertThat(admin.describeCluster().nodes()).hasSize(2);
+    }
+
+    /** An older leader would apply the settings that it knows. The fake's nodes report no feature level. */
+    @Test
+    void aChangeWithASettingThatSomeNodeLacksIsNotSent() {
+        admin.createTopicWithSettings("a", 1, Map.of("replicas", "1", "lite", "false"));
+
+        for (Runnable change : List.<Runnable>of(
+                () -> admin.alterTopicSettings("a", 0, Map.of("retention", "1h", "replicas", "2")),
+                () -> admin.createTopicWithSettings("b", 1, Map.of("backlog-limit", "5")),
+                () -> admin.alterGroupSettings("g", Map.of("max-attempts", "5", "lite-quota", "5")))) {
+            assertThatThrownBy(change::run)
+                    .isInstanceOfSatisfying(
+                            RaftMqException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.FEATURE_LEVEL));
+        }
+
+        assertThat(admin.listTopics()).containsExactly("a");
+        for (int node = 1; node <= 2; node++) {
+            assertThat(cluster.broker(node).count(ApiKey.ALTER_TOPIC)
+                            + cluster.broker(node).count(ApiKey.ALTER_GROUP))
+                    .isZero();
+        }
     }
 
     @Test

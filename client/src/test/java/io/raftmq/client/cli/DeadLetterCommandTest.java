@@ -4,13 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.client.DeadLetter;
-import io.raftmq.client.GroupSettings;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageView;
-import io.raftmq.client.RetryPolicy;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -82,13 +79,16 @@ class DeadLetterCommandTest {
                         "none"))
                 .as(err.toString(UTF_8))
                 .isZero();
-        GroupSettings changed = cluster.groups.get("billing");
-        assertThat(changed)
-                .isEqualTo(GroupSettings.unchanged()
-                        .withRetry(RetryPolicy.exponential(Duration.ofSeconds(1), 2, Duration.ofMinutes(10)))
-                        .withMaxAttempts(5)
-                        .withWhenExhausted(GroupSettings.WhenExhausted.BLOCK)
-                        .withDeadLetterRetention(Duration.ofMillis(-1)));
+        assertThat(cluster.groups.get("billing"))
+                .isEqualTo(Map.of(
+                        "retry",
+                        "1s*2..10m",
+                        "max-attempts",
+                        "5",
+                        "when-exhausted",
+                        "BLOCK",
+                        "dead-letter-retention",
+                        "none"));
         assertThat(out.toString(UTF_8)).contains("1s*2.0..600s").contains("BLOCK");
     }
 

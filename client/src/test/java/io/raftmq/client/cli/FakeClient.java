@@ -4,12 +4,12 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.AssignmentListener;
 import io.raftmq.client.BatchMessageListener;
 import io.raftmq.client.Claims;
+import io.raftmq.client.ConfiguredTopic;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.DeadLetterFilter;
 import io.raftmq.client.DeadLetterPage;
 import io.raftmq.client.FailureCode;
 import io.raftmq.client.GroupCanaries;
-import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
 import io.raftmq.client.MessageId;
 import io.raftmq.client.MessageListener;
@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeClient implements RaftMqClient {
     final Map<String, List<List<byte[]>>> topics = new TreeMap<>();
     final Map<TopicPartition, Long> committed = new HashMap<>();
-    final Map<String, GroupSettings> groups = new HashMap<>();
+    final Map<String, Map<String, String>> groups = new HashMap<>();
     final List<DeadLetter> deadLetters = new ArrayList<>();
     final Map<MessageId, OpenTransaction> openTransactions = new LinkedHashMap<>();
     final Map<MessageId, MessageView> messages = new LinkedHashMap<>();
@@ -122,21 +122,23 @@ final class FakeClient implements RaftMqClient {
             check();
             return switch (method) {
                 case "listTopics" -> List.copyOf(topics.keySet());
-                case "backlogLimit" -> -1L;
-                case "hasLiteTopics" -> false;
+                case "topicSettings" -> Map.of("replicas", "3");
+                case "groupSettings" -> Map.of();
                 case "describeTopic" ->
                     Optional.ofNullable(topics.get(arguments[0]))
                             .map(partitions -> description((String) arguments[0], partitions.size()));
-                case "createTopic" -> {
+                case "createTopic", "createTopicWithSettings" -> {
                     if (topics.containsKey(arguments[0])) {
                         throw new RaftMqException(FailureCode.TOPIC_EXISTS, false, false, "it exists");
                     }
                     topic((String) arguments[0], (int) arguments[1]);
-                    yield description((String) arguments[0], (int) arguments[1]);
+                    TopicDescription created = description((String) arguments[0], (int) arguments[1]);
+                    yield method.equals("createTopic")
+                            ? created
+                            : new ConfiguredTopic(created, Map.of("replicas", "3"));
                 }
                 case "describeGroup" -> Optional.empty();
                 case "groupCanaries" -> GroupCanaries.NONE;
-                case "liteSettings" -> Optional.empty();
                 case "groupRefusals", "listGroups" -> List.of();
                 case "previewDeleteTopic" ->
                     throw new RaftMqException(FailureCode.UNKNOWN_API, false, false, "as in 0.2.0");
@@ -157,8 +159,12 @@ final class FakeClient implements RaftMqClient {
                 }
                 case "openTransactions" -> List.copyOf(openTransactions.values());
                 case "resolveTransaction" -> resolve((MessageId) arguments[0]);
-                case "alterGroup" ->
-                    groups.merge((String) arguments[0], (GroupSettings) arguments[1], (before, change) -> change);
+                case "alterGroupSettings" -> {
+                    Map<String, String> change = new HashMap<>();
+                    ((Map<?, ?>) arguments[1]).forEach((key, value) -> change.put((String) key, (String) value));
+                    groups.put((String) arguments[0], change);
+                    yield change;
+                }
                 case "countDeadLetters" ->
                     deadLetters.stream()
                             .filter(((DeadLetterFilter) arguments[1])::fits)

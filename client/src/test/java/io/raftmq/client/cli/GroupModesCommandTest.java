@@ -36,7 +36,7 @@ class GroupModesCommandTest {
         return switch (method) {
             case "describeGroup" -> described;
             case "groupCanaries" -> GroupCanaries.NONE;
-            case "liteSettings" -> Optional.empty();
+            case "groupSettings" -> Map.of();
             case "groupRefusals" -> List.of();
             case "listTopics" -> List.of("orders");
             case "groupProgress" ->

@@ -2,7 +2,6 @@ package io.raftmq.client.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.client.Diagnosis.Finding;
 import io.raftmq.client.wire.proto.GroupStanding;
 import io.raftmq.client.wire.proto.LedPartition;
 import io.raftmq.client.wire.proto.NodeReport;
@@ -25,7 +24,7 @@ class GroupChecksTest {
         GroupChecks.run(List.of(report, report), now, findings);
 
         assertThat(findings.mostSevereFirst())
-                .extracting(Finding::problem)
+                .extracting(found -> found.finding().problem())
                 .satisfiesExactly(
                         stuck -> assertThat(stuck).endsWith("groups hung"),
                         paused -> assertThat(paused).endsWith(": resting"));

@@ -3,14 +3,11 @@ package io.raftmq.client.ops;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.client.Admin;
 import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.StartFrom;
-import io.raftmq.client.TopicSettings;
+import io.raftmq.client.settings.SettingSyntax;
 import io.raftmq.client.wire.text.Times;
-import java.lang.reflect.Proxy;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,30 +25,19 @@ class AdminRulesTest {
     @Test
     void bothTextsOfARetryPolicyReadBack() {
         for (String text : List.of("10s", "1s,5s,1m", "1s*2.0..10m", "rocketmq")) {
-            RetryPolicy policy = Syntax.retryPolicy(text);
-            assertThat(Syntax.shortText(policy)).isEqualTo(text);
-            assertThat(Syntax.retryPolicy(Syntax.stableText(policy))).isEqualTo(policy);
+            RetryPolicy policy = SettingSyntax.retryPolicy(text);
+            assertThat(SettingSyntax.shortText(policy)).isEqualTo(text);
+            assertThat(SettingSyntax.retryPolicy(SettingSyntax.stableText(policy)))
+                    .isEqualTo(policy);
         }
-        assertThatThrownBy(() -> Syntax.retryPolicy("1s*x..1m")).hasMessageContaining("not a valid retry policy");
+        assertThatThrownBy(() -> SettingSyntax.retryPolicy("1s*x..1m"))
+                .hasMessageContaining("not a valid retry policy");
     }
 
     @Test
     void aSmallRetentionSizeNeedsAUnitEvenAmongSpaces() {
-        assertThatThrownBy(() -> Syntax.retentionBytes(" 10 ")).hasMessageContaining("has no unit");
-        assertThat(Syntax.retentionBytes("10B")).isEqualTo(10);
-    }
-
-    @Test
-    void aRefusedChangeErasesNoReplica() {
-        List<String> calls = new ArrayList<>();
-        Admin admin = (Admin) Proxy.newProxyInstance(
-                Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, arguments) -> {
-                    calls.add(method.getName());
-                    throw new IllegalArgumentException("refused");
-                });
-        assertThatThrownBy(() -> TopicOps.alter(admin, "orders", 1, TopicSettings.defaults(), TopicOps.Extras.NONE, 1))
-                .hasMessage("refused");
-        assertThat(calls).containsExactly("alterTopic");
+        assertThatThrownBy(() -> SettingSyntax.retentionBytes(" 10 ")).hasMessageContaining("has no unit");
+        assertThat(SettingSyntax.retentionBytes("10B")).isEqualTo(10);
     }
 
     private static Position position(String text, Integer partition) {

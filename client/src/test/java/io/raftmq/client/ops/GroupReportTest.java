@@ -35,6 +35,6 @@ class GroupReportTest {
                 true,
                 List.of());
         Progress retries = new Progress(new TopicPartition("%RETRY%billing", 0), 0, 0, 1, 0, -1, 0, "", lastReader, 0);
-        return new GroupReport(group, List.of(retries), List.of(), GroupCanaries.NONE, null);
+        return new GroupReport(group, List.of(retries), List.of(), GroupCanaries.NONE, Map.of());
     }
 }

@@ -21,23 +21,20 @@ import io.raftmq.broker.web.console.site.Site;
 import io.raftmq.broker.web.console.topics.TopicActions;
 import io.raftmq.broker.web.console.topics.TopicPages;
 import io.raftmq.broker.web.http.Router;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Adds the console to a node's HTTP port. */
 public final class Console {
     private Console() {}
 
-    /** @param hasMetadataLeader whether this node knows the metadata group's leader */
+    /** @param metaLeader the id of the metadata leader, or -1 if this node knows none */
     public static void addTo(
-            Router router,
-            Stats stats,
-            int nodeId,
-            Supplier<Boolean> hasMetadataLeader,
-            Supplier<ReleaseDefaults> defaults) {
+            Router router, Stats stats, int nodeId, IntSupplier metaLeader, Supplier<ReleaseDefaults> defaults) {
         Site site = new Site(router, stats, nodeId);
         site.addBasics();
-        Overview.addTo(site, hasMetadataLeader);
-        NodePages.addTo(site);
+        Overview.addTo(site, metaLeader);
+        NodePages.addTo(site, metaLeader);
         NodeActions.addTo(site);
         ClientPage.addTo(site);
         TopicPages.addTo(site);

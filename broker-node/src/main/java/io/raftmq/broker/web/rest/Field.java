@@ -1,6 +1,8 @@
 package io.raftmq.broker.web.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftmq.client.settings.SettingTable;
+import java.util.List;
 
 /**
  * A parameter of a request.
@@ -15,6 +17,12 @@ record Field(String name, String type, boolean required, String description) {
         boolean required = parts[0].startsWith("!");
         return new Field(
                 parts[0].substring(required ? 1 : 0), parts.length == 1 ? "text" : parts[1], required, description);
+    }
+
+    static List<Field> of(SettingTable<?> table) {
+        return table.options().stream()
+                .map(row -> new Field(row.name(), row.kind().type(), false, row.help()))
+                .toList();
     }
 
     /** Refuses a JSON value of another type. Numbers may be quoted; their range is checked when they are read. */

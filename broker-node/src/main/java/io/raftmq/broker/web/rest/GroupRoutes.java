@@ -12,6 +12,7 @@ import io.raftmq.client.ops.json.GroupJson;
 import io.raftmq.client.ops.json.LedgerJson;
 import io.raftmq.client.ops.json.ResultJson;
 import io.raftmq.client.ops.json.Shape;
+import io.raftmq.client.settings.GroupTable;
 import java.util.Collection;
 import java.util.List;
 
@@ -46,26 +47,9 @@ final class GroupRoutes {
                         "PATCH",
                         GROUP,
                         "Changes the given settings, also before the group's first consumer starts")
-                .with("retry", "The retry backoff: `10s`, `1s,5s,1m`, `1s*2..10m` or `rocketmq`")
-                .with("maxAttempts:int", "The maximum delivery attempts per message")
-                .with("whenExhausted", "`DEAD_LETTER` or `BLOCK`")
-                .with("consumeTimeout:duration", "The lease duration for consumers that do not set one")
-                .with("deadLetterRetention:duration", "How long dead letters are kept, or `none` for no limit")
-                .with("expiredTo", "`NOWHERE` or `DEAD_LETTER`")
-                .with("defaults", "The release whose defaults the group has, such as `0.2.0`, or `cluster`")
-                .with("canaryProperty", "The message property that marks canaries, such as `env`, or `none`")
-                .with(
-                        "liteBindTopic",
-                        "The parent topic of the group's lite consumers; set it before the first one starts")
-                .with("liteWildcard:bool", "The group gets all lite topics, without subscribing")
-                .with("liteExclusive:bool", "A subscription ends the other members' subscriptions to that lite topic")
-                .with("liteResetOnTakeover:bool", "A member that takes over a lite topic starts at its first message")
-                .with(
-                        "liteResetOnUnsubscribe:bool",
-                        "Unsubscribing moves the group back to the lite topic's first message")
-                .with("liteQuota:int", "Maximum lite subscriptions per consumer, 1 to 20,000; default 2,000")
+                .with(Field.of(GroupTable.CHANGE))
                 .withDryRun(in -> Losses.ofAlteringGroup(
-                        in.admin(), in.group(), in.values().groupSettings()))
+                        in.admin(), in.group(), in.values().settings(GroupTable.CHANGE)))
                 .returns(
                         ResultJson.warned(GroupJson.SETTINGS), in -> in.values().alterGroup(in.admin(), in.group()));
         api.change("pauseGroup", "POST", GROUP + "/pause", "Stops deliveries to a group; its consumers wait")

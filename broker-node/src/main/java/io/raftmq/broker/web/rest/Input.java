@@ -11,6 +11,7 @@ import io.raftmq.client.MessageId;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.ops.Position;
+import io.raftmq.client.settings.SettingRow;
 import io.raftmq.client.wire.text.Durations;
 import io.raftmq.client.wire.text.Times;
 import java.time.Duration;
@@ -101,7 +102,7 @@ final class Input {
     }
 
     AdminParams values() {
-        return new AdminParams(params, this::declared);
+        return new AdminParams(params, this::declared, SettingRow::name);
     }
 
     /** Also looks at the messages of a batch, which must have been checked. */
@@ -111,7 +112,7 @@ final class Input {
                 .filter(message -> message.has("ttl") || message.has("delay"))
                 .map(Params::of);
         return Stream.concat(Stream.of(params), timed)
-                .flatMap(each -> new AdminParams(each, name -> name).monthWarnings().stream())
+                .flatMap(each -> new AdminParams(each, name -> name, SettingRow::name).monthWarnings().stream())
                 .findFirst();
     }
 

@@ -3,11 +3,11 @@ package io.raftmq.broker.web.rest;
 import static io.raftmq.client.ops.json.JsonType.INT;
 
 import io.raftmq.broker.web.http.WebResponse;
+import io.raftmq.client.ConfiguredTopic;
 import io.raftmq.client.Deletion;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
-import io.raftmq.client.TopicSettings;
 import io.raftmq.client.ops.Losses;
 import io.raftmq.client.ops.TopicOps;
 import io.raftmq.client.ops.UsageTotals;
@@ -15,7 +15,9 @@ import io.raftmq.client.ops.json.LossJson;
 import io.raftmq.client.ops.json.ResultJson;
 import io.raftmq.client.ops.json.Shape;
 import io.raftmq.client.ops.json.TopicJson;
+import io.raftmq.client.settings.TopicTable;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -24,32 +26,8 @@ final class TopicRoutes {
 
     private static final String TOPIC = "/topics/{topic}";
     private static final String PARTITION = TOPIC + "/partitions/{partition}";
-    private static final List<Field> SETTINGS = List.of(
-            Field.of("retention:duration", "How long messages are kept, or `none` for no limit"),
-            Field.of("retentionBytes:size", "The size retained per partition, or `none` for no limit"),
-            Field.of(
-                    "localRetention:duration",
-                    "Turns tiered storage on: older messages are kept only in the object store. `off` stops uploads; `none` leaves only the size limit"),
-            Field.of(
-                    "localRetentionBytes:size",
-                    "Turns tiered storage on: the size kept on local disks per partition, or `none` for no size limit"),
-            Field.of("standbyReplicas:int", "Copies of each partition in the standby site; default 1, and 0 for none"),
-            Field.of("flush", "`SYNC` or `ASYNC`"),
-            Field.of("maxMessageBytes:size", "The maximum message size"),
-            Field.of("dedupeWindow:duration", "How long dedupe keys are retained"),
-            Field.of(
-                    "diskFullPolicy",
-                    "`DELETE` unconsumed messages or `REFUSE` sends when disks fill up; `DEFAULT` follows the cluster"),
-            Field.of(
-                    "permission",
-                    "`READ_WRITE`, `READ_ONLY` (sends are refused), `WRITE_ONLY` (consumers wait) or `NONE`"),
-            Field.of(
-                    "backlogLimit:int",
-                    "Sends are refused while a group lags by more messages than this; -1 for no limit"),
-            Field.of("lite:bool", "The topic is a parent of lite topics, and each message must name one"),
-            Field.of("dedupeRetries:bool", "Whether the retries of RocketMQ's classic producers are stored once"));
 
-    private record Details(TopicOps.Described topic, PartitionUsage.Report usage) {}
+    private record Details(ConfiguredTopic topic, PartitionUsage.Report usage) {}
 
     private static final Shape<Details> DETAILS = new Shape<Details>("TopicDetails")
             .including(TopicJson.TOPIC, Details::topic)
@@ -72,8 +50,7 @@ final class TopicRoutes {
                         "Creates a topic; its partitions elect their leaders shortly afterwards")
                 .with("!name", "The topic's name")
                 .with("partitions:int", "1 to 10,000; default 4")
-                .with("replicationFactor:int", "Default 3, or the number of nodes if fewer")
-                .with(SETTINGS)
+                .with(Field.of(TopicTable.CREATION))
                 .with("ifNotExists:bool", "Return 200 if the topic exists, even with other settings")
                 .status(201, 200)
                 .responds(TopicJson.TOPIC, in -> CompletableFuture.completedFuture(create(in)));
@@ -85,10 +62,9 @@ final class TopicRoutes {
                         TOPIC,
                         "Changes the given settings, adds partitions, or stops and allows writes")
                 .with("partitions:int", "The new partition count; it can only increase")
-                .with("replicationFactor:int", "The partitions follow in the background; lowering it erases replicas")
-                .with(SETTINGS)
+                .with(Field.of(TopicTable.CHANGE))
                 .withDryRun(in -> Losses.ofAlteringTopic(
-                        in.admin(), in.topic(), in.values().topicChange()))
+                        in.admin(), in.topic(), in.values().settings(TopicTable.CHANGE)))
                 .returns(TopicJson.TOPIC, TopicRoutes::alter);
         api.change("deleteTopic", "DELETE", TOPIC, "Deletes a topic with all its messages")
                 .withDryRun(in -> Losses.ofDeletingTopic(in.admin(), in.topic()))
@@ -165,20 +141,16 @@ final class TopicRoutes {
 
     private static WebResponse create(Input in) {
         String name = in.required("name");
-        TopicSettings settings = in.values().newTopic(in.values().positive("replicationFactor"));
+        Map<String, String> settings = in.values().settings(TopicTable.CREATION);
         int partitions = in.integer("partitions", 1, 10_000, TopicOps.DEFAULT_PARTITIONS);
-        return TopicOps.create(
-                        in.admin(), name, partitions, settings, in.values().topicExtras(), in.flag("ifNotExists"))
+        return TopicOps.create(in.admin(), name, partitions, settings, in.flag("ifNotExists"))
                 .map(created -> Output.json(201, TopicJson.TOPIC, created))
                 .orElseGet(() -> Output.json(200, TopicJson.TOPIC, TopicOps.describe(in.admin(), name)));
     }
 
-    private static TopicOps.Described alter(Input in) {
+    private static ConfiguredTopic alter(Input in) {
         int partitions = in.integer("partitions", 1, 10_000, 0);
-        TopicSettings settings = in.values().topicChange();
-        Integer replicas = in.values().positive("replicationFactor");
-        return TopicOps.alter(
-                in.admin(), in.topic(), partitions, settings, in.values().topicExtras(), replicas);
+        return in.admin().alterTopicSettings(in.topic(), partitions, in.values().settings(TopicTable.CHANGE));
     }
 
     private static Details describe(Input in) {

@@ -7,7 +7,6 @@ import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.fixture.ClassicMember;
 import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.client.Admin;
-import io.raftmq.client.GroupSettings;
 import io.raftmq.client.Message;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.Producer;
@@ -53,7 +52,7 @@ class RetentionPreviewTest {
 
             Host laptop = new Host("laptop");
             laptop.shiftClock(Duration.ofHours(-8));
-            GroupSettings brief = GroupSettings.unchanged().withDeadLetterRetention(SECOND);
+            Map<String, String> brief = Map.of("dead-letter-retention", "1s");
             assertThat(laptop.call(() -> Losses.ofAlteringGroup(client.admin(), "billing", brief)
                             .groups()))
                     .containsExactly(new PartitionUsage.Group("billing", 0, 1));
@@ -82,10 +81,12 @@ class RetentionPreviewTest {
             Thread.sleep(2 * SECOND.toMillis());
 
             List<PartitionUsage.Group> lost = List.of(new PartitionUsage.Group("billing", 1, 0));
-            assertThat(Losses.ofAlteringTopic(admin, "orders", brief.withRetention(Duration.ofHours(1)))
+            assertThat(Losses.ofAlteringTopic(admin, "orders", Map.of("retention", "1h"))
                             .groups())
                     .isEmpty();
-            assertThat(Losses.ofAlteringTopic(admin, "orders", brief).groups()).isEqualTo(lost);
+            assertThat(Losses.ofAlteringTopic(admin, "orders", Map.of("retention", "1s"))
+                            .groups())
+                    .isEqualTo(lost);
             assertThat(Losses.ofDeletingTopic(admin, "orders").groups()).isEqualTo(lost);
             admin.alterTopic("orders", 1, brief);
             Nodes.await(

@@ -1,5 +1,6 @@
 package io.raftmq.broker.system.admin;
 
+import io.raftmq.client.TopicDescription;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -64,10 +65,14 @@ class TypedValuesTest {
     }
 
     private static String run(String command, ByteArrayOutputStream out) {
+        return run(command, out, 0);
+    }
+
+    private static String run(String command, ByteArrayOutputStream out, int status) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String line = command + " -b 127.0.0.1:" + gateway.node.clientPort() + " --key-file " + dir.resolve("key");
         int exit = RaftMqCli.run(out, err, line.split(" "));
-        assertThat(exit).as(err.toString(UTF_8)).isZero();
+        assertThat(exit).as(err.toString(UTF_8)).isEqualTo(status);
         return err.toString(UTF_8);
     }
 
@@ -100,6 +105,67 @@ class TypedValuesTest {
         assertThat(settings.dedupeWindow()).hasMinutes(12);
         assertThat(warningsOf("topic alter brief --dedupe-window 10m --max-message-bytes 2M"))
                 .isEmpty();
+    }
+
+    @Test
+    void aRefusedChangeOfATopicChangesNothing() throws Exception {
+        TopicSettings before = gateway.admin().createTopic("%DEAD%x", 1, TopicSettings.defaults()).settings();
+        for (String[] refused :
+                new String[][] {{"backlog-limit", "backlogLimit", "5"}, {"replicas", "replicationFactor", "3"}}) {
+            run(
+                    "topic alter %DEAD%x --retention 1h --partitions 2 --" + refused[0] + " " + refused[2],
+                    new ByteArrayOutputStream(),
+                    1);
+            assertThat(List.of(
+                            call(
+                                    "PATCH",
+                                    "/api/v1/topics/%25DEAD%25x",
+                                    "{'retention':'2h','" + refused[1] + "':" + refused[2] + "}"),
+                            call(
+                                    "POST",
+                                    "/actions/topic-alter",
+                                    "{'topic':'%DEAD%x','confirm':'%DEAD%x','retention':'3h','" + refused[0] + "':'"
+                                            + refused[2] + "'}")))
+                    .allMatch(response -> response.startsWith("4") && response.contains("cannot have"));
+
+            TopicDescription after = gateway.admin().describeTopic("%DEAD%x").orElseThrow();
+assertThat(after.settings()).isEqualTo(before);
+assertThat(after.partitions()).hasSize(1);
+}
+    }
+
+    @Test
+    void aRefusedTopicIsNotCreated() throws Exception {
+        run("topic create %DEAD%a --backlog-limit 5", new ByteArrayOutputStream(), 1);
+        assertThat(List.of(
+                        call("POST", "/api/v1/topics", "{'name':'%DEAD%b','lite':true}"),
+                        call("POST", "/actions/topic-create", "{'topic':'%DEAD%c','backlog-limit':'5'}")))
+                .allMatch(response -> response.startsWith("400") && response.contains("cannot have"));
+
+        assertThat(gateway.admin().listTopics()).doesNotContain("%DEAD%a", "%DEAD%b", "%DEAD%c");
+    }
+
+    @Test
+    void aRefusedChangeOfAGroupChangesNothing() throws Exception {
+        warningsOf("group alter billing --max-attempts 5");
+        String before = described("group describe billing --json");
+
+        run("group alter billing --canary-property env --defaults 9.9.9", new ByteArrayOutputStream(), 1);
+        assertThat(List.of(
+                        call("PATCH", "/api/v1/groups/billing", "{'liteBindTopic':'orders','maxAttempts':99999}"),
+                        call(
+                                "POST",
+                                "/actions/group-alter",
+                                "{'group':'billing','canary-property':'env','consume-timeout':'1ms'}")))
+                .allMatch(response -> response.startsWith("400"));
+
+        assertThat(described("group describe billing --json")).isEqualTo(before);
+    }
+
+    private static String described(String command) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        run(command, out);
+        return out.toString(UTF_8);
     }
 
     @Test

@@ -31,6 +31,10 @@ import io.raftmq.client.TransactionProducer;
 import io.raftmq.client.TransactionProducerOptions;
 import io.raftmq.simulation.Host;
 import io.raftmq.simulation.Simulation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +78,10 @@ class ClockJumpsTest {
                 assertThat(deleted(client)).isZero();
                 Nodes.await("the finding", () -> !suspended(client).isEmpty());
                 assertThat(suspended(client).get(0)).contains("1 unconsumed message,", "orders");
+                Nodes.await(
+                        "the console's notice",
+                        () -> overview(cluster).contains("(unconsumed messages: 1, dead letters: 0)"));
+                assertThat(overview(cluster)).doesNotContain("all replicas are in sync");
                 assertThat(cluster.metric("raftmq_expiry_suspended_messages")).isEqualTo(1);
                 assertThat(cluster.metric("raftmq_expiry_grace_seconds")).isBetween(3_500.0, 3_600.0);
             }
@@ -259,6 +267,14 @@ class ClockJumpsTest {
         cluster.host(1).shiftClock(error);
         cluster.start(1);
         Thread.sleep(5_000);
+    }
+
+    private static String overview(TestCluster cluster) throws IOException {
+        try (InputStream in = URI.create("http://127.0.0.1:" + cluster.node(1).httpPort() + "/")
+                .toURL()
+                .openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     private static List<String> suspended(RaftMqClient client) {

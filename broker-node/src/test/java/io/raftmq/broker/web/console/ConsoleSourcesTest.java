@@ -2,13 +2,18 @@ package io.raftmq.broker.web.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.web.console.cluster.Problems;
 import io.raftmq.broker.web.console.view.Cell;
+import io.raftmq.broker.web.console.view.Field;
 import io.raftmq.broker.web.console.view.Texts;
 import io.raftmq.client.DeadLetter;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupLedger;
 import io.raftmq.client.GroupTrace;
 import io.raftmq.client.MessageTrace;
+import io.raftmq.client.doctor.Problem;
+import io.raftmq.client.settings.GroupTable;
+import io.raftmq.client.settings.TopicTable;
 import io.raftmq.client.wire.proto.GroupMode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +61,29 @@ class ConsoleSourcesTest {
         Stream.of(GroupDescription.Mode.values())
                 .forEach(mode ->
                         used.add(Cell.constant(GroupMode.valueOf(mode.name())).text()));
+        used.addAll(problemKeys());
+        TopicTable.CHANGE
+                .options()
+                .forEach(row -> used.add(Field.setting("topic", row).key()));
+        GroupTable.CHANGE
+                .options()
+                .forEach(row -> used.add(Field.setting("group", row).key()));
         assertThat(Texts.ENGLISH.keys()).containsExactlyInAnyOrderElementsOf(used);
+    }
+
+    @Test
+    void everyFindingHasATextInEachLanguage() {
+        assertThat(List.of(Texts.ENGLISH, Texts.CHINESE))
+                .allSatisfy(texts -> assertThat(texts.keys()).containsAll(problemKeys()));
+    }
+
+    /** A refusal comes with the broker's own advice. */
+    private static List<String> problemKeys() {
+        return Stream.of(Problem.values())
+                .flatMap(problem -> problem == Problem.REFUSED
+                        ? Stream.of(Problems.titleKey(problem))
+                        : Stream.of(Problems.titleKey(problem), Problems.adviceKey(problem)))
+                .toList();
     }
 
     @Test

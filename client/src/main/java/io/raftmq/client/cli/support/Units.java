@@ -45,38 +45,6 @@ public final class Units {
         }
     }
 
-    /** See {@link Syntax#localRetention}. */
-    public static final class LocalRetentionConverter implements ITypeConverter<Duration> {
-        @Override
-        public Duration convert(String text) {
-            return parse(text, Syntax::localRetention);
-        }
-    }
-
-    /** See {@link Syntax#retentionBytes}. */
-    public static final class RetentionSizeConverter implements ITypeConverter<Long> {
-        @Override
-        public Long convert(String text) {
-            return parse(text, Syntax::retentionBytes);
-        }
-    }
-
-    /** See {@link Syntax#backlogLimit}. */
-    public static final class BacklogLimitConverter implements ITypeConverter<Long> {
-        @Override
-        public Long convert(String text) {
-            return parse(text, Syntax::backlogLimit);
-        }
-    }
-
-    /** See {@link Syntax#maxMessageBytes}. */
-    public static final class MessageSizeConverter implements ITypeConverter<Integer> {
-        @Override
-        public Integer convert(String text) {
-            return parse(text, Syntax::maxMessageBytes);
-        }
-    }
-
     /** See {@link Syntax#byteRate}. */
     public static final class RateConverter implements ITypeConverter<Long> {
         @Override

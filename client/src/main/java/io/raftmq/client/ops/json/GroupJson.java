@@ -12,29 +12,30 @@ import io.raftmq.client.CurrentMessage;
 import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupCopy;
 import io.raftmq.client.GroupDescription;
-import io.raftmq.client.GroupSettings;
 import io.raftmq.client.HiddenRefusal;
-import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.LiteTopicDescription;
 import io.raftmq.client.ops.GroupOps;
 import io.raftmq.client.ops.GroupReport;
 import io.raftmq.client.ops.Syntax;
+import io.raftmq.client.ops.json.SettingsJson.Absent;
+import io.raftmq.client.settings.GroupTable;
+import io.raftmq.client.settings.SettingRow;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /** Consumer groups, their offsets and their claims. */
 public final class GroupJson {
     private record Owned(GroupDescription.Progress progress, String owner) {}
 
-    public static final Shape<GroupSettings> SETTINGS = new Shape<GroupSettings>("GroupSettings")
-            .with("retry", TEXT.orNull(), each -> each.retry() == null ? null : Syntax.stableText(each.retry()))
-            .with("maxAttempts", INT.orNull(), GroupSettings::maxAttempts)
-            .with("whenExhausted", TEXT.orNull(), GroupSettings::whenExhausted)
-            .with("consumeTimeoutMs", MILLIS.orNull(), GroupSettings::consumeTimeout)
-            .with("deadLetterRetentionMs", MILLIS.orNull(), GroupSettings::deadLetterRetention)
-            .with("expiredTo", TEXT.orNull(), GroupSettings::expiredTo)
-            .with("paused", BOOL, each -> Boolean.TRUE.equals(each.paused()))
-            .optional("defaults", TEXT, GroupSettings::defaults);
+    /** A group's description has the canary property and the lite settings beside these. */
+    public static final Shape<Map<String, String>> SETTINGS = SettingsJson.shape(
+            "GroupSettings",
+            GroupTable.CHANGE.rows().stream()
+                    .filter(row -> !GroupTable.isLite(row.key()) && !row.key().equals(GroupTable.CANARY_PROPERTY))
+                    .toList(),
+            SettingRow::name,
+            row -> row.kind().isFlag() ? Absent.INITIAL : row.key().equals("defaults") ? Absent.OMITTED : Absent.NULL);
 
     private static final Shape<HiddenRefusal> REFUSAL = new Shape<HiddenRefusal>("Refusal")
             .with("kind", TEXT, HiddenRefusal::kind)
@@ -53,13 +54,13 @@ public final class GroupJson {
             .with("filter", TEXT, GroupCanaries.Canary::filter)
             .with("members", TEXT.list(), GroupCanaries.Canary::members);
 
-    private static final Shape<LiteGroupSettings> LITE = new Shape<LiteGroupSettings>("LiteSettings")
-            .with("bindTopic", TEXT, LiteGroupSettings::bindTopic)
-            .with("wildcard", BOOL, LiteGroupSettings::wildcard)
-            .with("exclusive", BOOL, LiteGroupSettings::exclusive)
-            .with("resetOnTakeover", BOOL, LiteGroupSettings::resetOnTakeover)
-            .with("resetOnUnsubscribe", BOOL, LiteGroupSettings::resetOnUnsubscribe)
-            .with("quota", INT, LiteGroupSettings::quota);
+    private static final Shape<Map<String, String>> LITE = SettingsJson.shape(
+            "LiteSettings",
+            GroupTable.CHANGE.rows().stream()
+                    .filter(row -> GroupTable.isLite(row.key()))
+                    .toList(),
+            row -> row.key().charAt("lite-".length()) + row.name().substring("lite".length() + 1),
+            row -> Absent.INITIAL);
 
     private static final Shape<Owned> PROGRESS = new Shape<Owned>("Progress")
             .including(TopicJson.PARTITION, each -> each.progress().partition())
@@ -87,7 +88,7 @@ public final class GroupJson {
                     "canaries",
                     CANARY.list(),
                     report -> hasCanaryProperty(report) ? report.canaries().canaries() : null)
-            .optional("lite", LITE.type(), GroupReport::lite)
+            .optional("lite", LITE.type(), report -> GroupTable.isBound(report.settings()) ? report.settings() : null)
             .with("refusals", REFUSAL.list(), GroupReport::refusals)
             .with("subscriptionVersion", ID, report -> report.group().subscriptionVersion())
             .with("subscriptions", MAP, report -> report.group().subscriptions())
@@ -95,7 +96,7 @@ public final class GroupJson {
             .with("members", TEXT.list(), report -> report.group().members())
             .with("lag", INT, GroupReport::lag)
             .with("filtered", INT, GroupReport::filtered)
-            .with("settings", SETTINGS.type(), report -> report.group().settings())
+            .with("settings", SETTINGS.type(), GroupReport::settings)
             .with("progress", PROGRESS.list(), GroupJson::progress);
 
     public static final Shape<GroupOps.Reset> OFFSET_MOVE = new Shape<GroupOps.Reset>("OffsetMove")

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** How values of one Java type are written as JSON, and the OpenAPI schema of the result. */
 public final class JsonType<V> {
@@ -43,6 +44,11 @@ public final class JsonType<V> {
 
     private static <V> JsonType<V> plain(Object... schema) {
         return scalar((value, quoteIds) -> value, schema);
+    }
+
+    /** The same JSON for values of another type. */
+    <S> JsonType<S> from(Function<S, V> conversion) {
+        return new JsonType<>((value, quoteIds) -> write(conversion.apply(value), quoteIds), schema);
     }
 
     public JsonType<V> orNull() {

@@ -1,21 +1,20 @@
 package io.raftmq.client.ops.json;
 
-import static io.raftmq.client.ops.json.JsonType.BOOL;
 import static io.raftmq.client.ops.json.JsonType.ID;
 import static io.raftmq.client.ops.json.JsonType.INT;
 import static io.raftmq.client.ops.json.JsonType.MILLIS;
 import static io.raftmq.client.ops.json.JsonType.TEXT;
 
-import io.raftmq.client.DiskFullPolicy;
+import io.raftmq.client.ConfiguredTopic;
 import io.raftmq.client.PartitionUsage;
 import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicPartition;
-import io.raftmq.client.TopicPermission;
-import io.raftmq.client.TopicSettings;
-import io.raftmq.client.ops.TopicOps;
 import io.raftmq.client.ops.UsageTotals;
+import io.raftmq.client.ops.json.SettingsJson.Absent;
+import io.raftmq.client.settings.SettingRow;
+import io.raftmq.client.settings.TopicTable;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 
 /** Topics and their partitions. */
 public final class TopicJson {
@@ -52,36 +51,17 @@ public final class TopicJson {
             .with("targetReplicas", INT.list(), Placement::targetReplicas)
             .optional("standbys", INT.list(), each -> each.standbys().isEmpty() ? null : each.standbys());
 
-    private static final Shape<TopicSettings> SETTINGS = new Shape<TopicSettings>()
-            .with("replicationFactor", INT, TopicSettings::replicationFactor)
-            .with("retentionMs", MILLIS, TopicSettings::retention)
-            .with("retentionBytes", INT, TopicSettings::retentionBytes)
-            .with("localRetentionMs", MILLIS.orNull(), TopicSettings::localRetention)
-            .with("localRetentionBytes", INT.orNull(), TopicSettings::localRetentionBytes)
-            .with("flush", TEXT, TopicSettings::flush)
-            .with("maxMessageBytes", INT, TopicSettings::maxMessageBytes)
-            .with("dedupeWindowMs", MILLIS.orNull(), TopicSettings::dedupeWindow)
-            .with(
-                    "diskFullPolicy",
-                    TEXT,
-                    settings -> Objects.requireNonNullElse(settings.diskFullPolicy(), DiskFullPolicy.DEFAULT))
-            .with(
-                    "permission",
-                    TEXT,
-                    settings -> Objects.requireNonNullElse(settings.permission(), TopicPermission.READ_WRITE))
-            .with("dedupeRetries", BOOL, settings -> Boolean.TRUE.equals(settings.dedupeRetries()))
-            .with("standbyReplicas", INT, settings -> Objects.requireNonNullElse(settings.standbyReplicas(), 1));
+    private static final Shape<Map<String, String>> SETTINGS = SettingsJson.shape(
+            "",
+            TopicTable.CHANGE.rows(),
+            SettingRow::name,
+            row -> row.key().startsWith("local-retention") ? Absent.NULL : Absent.INITIAL);
 
-    private static final Shape<TopicDescription> DESCRIPTION = new Shape<TopicDescription>()
-            .with("name", TEXT, TopicDescription::name)
-            .with("uid", TEXT, topic -> Long.toHexString(topic.uid()))
-            .including(SETTINGS, TopicDescription::settings)
-            .with("partitions", PLACEMENT.list(), TopicJson::placements);
-
-    public static final Shape<TopicOps.Described> TOPIC = new Shape<TopicOps.Described>("Topic")
-            .including(DESCRIPTION, TopicOps.Described::topic)
-            .with("backlogLimit", INT, TopicOps.Described::backlogLimit)
-            .with("lite", BOOL, TopicOps.Described::lite);
+    public static final Shape<ConfiguredTopic> TOPIC = new Shape<ConfiguredTopic>("Topic")
+            .with("name", TEXT, each -> each.topic().name())
+            .with("uid", TEXT, each -> Long.toHexString(each.topic().uid()))
+            .including(SETTINGS, ConfiguredTopic::settings)
+            .with("partitions", PLACEMENT.list(), each -> placements(each.topic()));
 
     private static final Shape<PartitionUsage.Tier> TIER = new Shape<PartitionUsage.Tier>("TierUsage")
             .with("localBytes", INT, PartitionUsage.Tier::localBytes)

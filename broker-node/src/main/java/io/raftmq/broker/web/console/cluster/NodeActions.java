@@ -21,7 +21,7 @@ public final class NodeActions {
     private static final Field TOPIC = Field.subject("topic", "col.topic");
     private static final Field PARTITION = Field.subject("partition", "col.partition");
     private static final String POLICY_KEY = "disk.full.policy";
-    private static final Field POLICY = Field.select("policy", "topic.diskFull", "refuse", "delete")
+    private static final Field POLICY = Field.select("policy", "topic.diskFullPolicy", "refuse", "delete")
             .withOption("")
             .mandatory();
 
@@ -97,7 +97,7 @@ public final class NodeActions {
             .with(TOPIC, PARTITION, Field.line("to", "field.newLeader", "2").mandatory());
 
     static final Action DISK_POLICY = new Action(
-                    "disk-policy", "topic.diskFull", "action.diskPolicyHelp", "config set", (request, form) -> {
+                    "disk-policy", "topic.diskFullPolicy", "action.diskPolicyHelp", "config set", (request, form) -> {
                         request.admin().alterSettings(SettingsChange.setting(Map.of(POLICY_KEY, form.text("policy"))));
                         return new Outcome(label("done.saved"), "/nodes");
                     })

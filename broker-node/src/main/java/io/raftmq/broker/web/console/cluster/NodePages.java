@@ -34,17 +34,18 @@ import io.raftmq.client.wire.proto.NodeReport;
 import io.raftmq.client.wire.proto.QuarantinedReplica;
 import io.raftmq.client.wire.proto.ScrubState;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /** The list of nodes, and one node. */
 public final class NodePages {
     private NodePages() {}
 
-    public static void addTo(Site site) {
+    public static void addTo(Site site, IntSupplier metaLeader) {
         site.figures("/nodes", (request, cluster) -> list(cluster));
-        site.figures("/nodes/{id}", NodePages::detail);
+        site.figures("/nodes/{id}", (request, cluster) -> detail(request, cluster, metaLeader.getAsInt()));
         site.page("/nodes/{id}/settings", Need.OBSERVE, NodeSettingsPage::page);
-        StandbyPage.addTo(site);
+        StandbyPage.addTo(site, metaLeader);
     }
 
     private static Page list(ClusterStats cluster) {
@@ -100,7 +101,7 @@ public final class NodePages {
         return page.add(laggingReplicas(cluster, -1)).add(elections(cluster.elections().stream()));
     }
 
-    private static Page detail(WebRequest request, ClusterStats cluster) {
+    private static Page detail(WebRequest request, ClusterStats cluster, int metaLeader) {
         int id = (int) request.pathNumber("id", Integer.MAX_VALUE);
         NodeStats node = cluster.node(id).orElseThrow(() -> HttpError.notFound("there is no node " + id));
         NodeReport report = node.report();
@@ -113,7 +114,7 @@ public final class NodePages {
         } else {
             page.offer(NodeActions.DRAIN.button("node", id));
         }
-        Problems.of(node, cluster.timeMs()).forEach(page::add);
+        Problems.ofNode(cluster, metaLeader, node).forEach(page::add);
         for (QuarantinedReplica replica : report.getQuarantinedList()) {
             String topic = cluster.image()
                     .topic(replica.getTopicUid())

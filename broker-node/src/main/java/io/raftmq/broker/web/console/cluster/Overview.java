@@ -18,7 +18,7 @@ import io.raftmq.broker.web.console.view.Section;
 import io.raftmq.broker.web.console.view.Table;
 import io.raftmq.broker.web.console.view.Tone;
 import java.util.Comparator;
-import java.util.function.Supplier;
+import java.util.function.IntSupplier;
 
 /** The first page: what is wrong now, and the cluster's rates and lag. */
 public final class Overview {
@@ -26,13 +26,13 @@ public final class Overview {
 
     private Overview() {}
 
-    public static void addTo(Site site, Supplier<Boolean> hasMetadataLeader) {
-        site.figures("/", (request, cluster) -> page(cluster, site.history(), hasMetadataLeader.get()));
+    public static void addTo(Site site, IntSupplier metaLeader) {
+        site.figures("/", (request, cluster) -> page(cluster, site.history(), metaLeader.getAsInt()));
     }
 
-    private static Page page(ClusterStats cluster, History history, boolean hasMetadataLeader) {
+    private static Page page(ClusterStats cluster, History history, int metaLeader) {
         Page page = new Page(Section.OVERVIEW, "overview.about");
-        Problems.of(cluster, hasMetadataLeader).forEach(page::add);
+        Problems.of(cluster, metaLeader).forEach(page::add);
         int nodes = cluster.nodes().size();
         page.add(Block.Facts.tiles()
                 .and(

@@ -8,51 +8,55 @@ import static io.raftmq.broker.web.console.view.Cell.time;
 import io.raftmq.broker.monitor.stats.ClusterStats;
 import io.raftmq.broker.monitor.stats.GroupStats;
 import io.raftmq.broker.monitor.stats.NodeStats;
-import io.raftmq.broker.monitor.stats.PartitionStats;
+import io.raftmq.broker.web.ClusterFacts;
 import io.raftmq.broker.web.console.view.Block;
 import io.raftmq.broker.web.console.view.Cell;
 import io.raftmq.broker.web.console.view.GroupNotices;
 import io.raftmq.broker.web.console.view.Links;
 import io.raftmq.broker.web.console.view.RefusalNotices;
 import io.raftmq.broker.web.console.view.Tone;
-import io.raftmq.client.doctor.HostChecks;
-import io.raftmq.client.doctor.SpaceChecks;
-import io.raftmq.client.doctor.TierChecks;
-import io.raftmq.client.wire.proto.EarlyDeletion;
-import io.raftmq.client.wire.proto.NodeReport;
+import io.raftmq.client.Diagnosis.Severity;
+import io.raftmq.client.doctor.Found;
+import io.raftmq.client.doctor.Problem;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Finds what is wrong in a snapshot, most serious first, each with what to do. */
-final class Problems {
+/** Shows what the checks of {@code doctor} find in a snapshot, most serious first, each with what to do. */
+public final class Problems {
     private static final int MAX_SHOWN = 6;
     private static final int MAX_REFUSALS = 3;
+    private static final Pattern NEXT_WORD = Pattern.compile("[-_](.)");
+
+    /** These get a notice for each group or client instead. */
+    static final Set<Problem> OF_GROUPS = EnumSet.of(Problem.PAUSED, Problem.STUCK, Problem.BACKLOG, Problem.REFUSED);
 
     private final List<Block.Notice> found = new ArrayList<>();
 
     private Problems() {}
 
-    static List<Block.Notice> of(ClusterStats cluster, boolean hasMetadataLeader) {
+    static List<Block.Notice> of(ClusterStats cluster, int metaLeader) {
         Problems problems = new Problems();
-        if (!hasMetadataLeader) {
-            problems.add(Tone.BAD, label("problem.metadata"), "/nodes", "problem.metadataAdvice");
-        }
-        cluster.nodes().stream()
-                .filter(node -> !node.isMissing() || cluster.image().sites().servesClients(node.node()))
-                .forEach(node -> problems.checkNode(node, cluster.timeMs()));
-        StandbyPage.statusOf(cluster).flatMap(StandbyPage::problem).ifPresent(problems.found::add);
-        problems.checkPartitions(cluster);
-        problems.checkDeletions(cluster);
         List<Block.Notice> found = problems.found;
+        List<Found> all = ClusterFacts.problems(cluster, metaLeader);
+        all.stream()
+                .filter(each -> !OF_GROUPS.contains(each.what().problem()))
+                .map(Problems::notice)
+                .forEach(found::add);
         GroupNotices.ofBacklogLimits(cluster, excess -> true)
                 .limit(MAX_REFUSALS)
                 .forEach(found::add);
-        if (found.isEmpty()) {
+        if (all.stream().allMatch(each -> each.finding().severity() == Severity.INFO)) {
             found.add(new Block.Notice(Tone.GOOD, label("problem.none"), Cell.NONE));
         }
         problems.checkGroups(cluster);
@@ -70,126 +74,73 @@ final class Problems {
         return found;
     }
 
-    static List<Block.Notice> of(NodeStats node, long nowMs) {
-        Problems problems = new Problems();
-        problems.checkNode(node, nowMs);
-        return problems.found;
+    static Stream<Block.Notice> ofNode(ClusterStats cluster, int metaLeader, NodeStats node) {
+        // The checks list silent standby nodes together, and under no node.
+        return node.isMissing() && !node.runsOlderRelease()
+                ? Stream.of(new Block.Notice(
+                        Tone.BAD,
+                        label("problem.node", node.id(), cell(node.missingBecause())),
+                        label("advice.nodeDown")))
+                : linkedTo(Links.node(node.id()), cluster, metaLeader);
     }
 
-    private void checkNode(NodeStats node, long nowMs) {
-        int id = node.id();
-        String link = Links.node(id);
-        NodeReport report = node.report();
-        if (node.isMissing()) {
-            add(
-                    Tone.BAD,
-                    label("problem.node", id, node.missingBecause().replace("/<unresolved>", "")),
-                    link,
-                    "problem.nodeAdvice");
-            return;
-        }
-        checkSpace(report, link);
-        checkTier(report, link, nowMs);
-        if (HostChecks.hasHungDisk(report)) {
-            add(
-                    Tone.BAD,
-                    label("problem.stall", id, seconds(report.getDiskStalledMs() / 1_000.0)),
-                    link,
-                    "problem.stallAdvice");
-        }
-        if (report.getQuarantinedCount() > 0) {
-            add(
-                    Tone.BAD,
-                    label("problem.quarantine", id, report.getQuarantinedCount()),
-                    link,
-                    "problem.quarantineAdvice");
-        }
-        if (HostChecks.hasCorruption(report)) {
-            add(Tone.BAD, label("problem.corrupt", id), link, "problem.corruptAdvice");
-        }
-        if (HostChecks.hasWrongClock(report)) {
-            add(
-                    Tone.WARN,
-                    label("problem.clock", id, seconds(Math.abs(report.getClockOffsetMs()) / 1_000.0)),
-                    link,
-                    "problem.clockAdvice");
-        }
-        long expiry = report.getCertificateExpiryMs();
-        if (HostChecks.hasExpiringCertificate(report, nowMs)) {
-            add(
-                    expiry < nowMs ? Tone.BAD : Tone.WARN,
-                    label("problem.certificate", id, time(expiry)),
-                    link,
-                    "problem.certificateAdvice");
-        }
+    /** The problems whose notices lead to this page. */
+    static Stream<Block.Notice> linkedTo(String page, ClusterStats cluster, int metaLeader) {
+        return ClusterFacts.problems(cluster, metaLeader).stream()
+                .filter(each -> link(each).equals(page))
+                .map(Problems::notice);
     }
 
-    private void checkSpace(NodeReport report, String link) {
-        int id = report.getNodeId();
-        long left = report.getDisk().getSecondsLeft();
-        if (report.getDiskFull()) {
-            add(Tone.BAD, label("problem.diskFull", id), link, "problem.diskAdvice");
-        } else if (SpaceChecks.lacksDiskSpace(report)) {
-            add(
-                    Tone.WARN,
-                    left > 0
-                            ? label("problem.diskFilling", id, report.getDiskUsedPercent(), seconds((double) left))
-                            : label("problem.disk", id, report.getDiskUsedPercent()),
-                    link,
-                    "problem.diskAdvice");
-        }
-        if (SpaceChecks.waitingReplicas(report) > 0) {
-            add(
-                    Tone.WARN,
-                    label("problem.waiting", id, SpaceChecks.waitingReplicas(report)),
-                    link,
-                    "problem.waitingAdvice");
-        }
+    public static String titleKey(Problem problem) {
+        return "problem." + camelCase(problem.name());
     }
 
-    private void checkTier(NodeReport report, String link, long nowMs) {
-        int id = report.getNodeId();
-        int overdue = TierChecks.overdue(report, nowMs).size();
-        if (!report.getTierConflict().isEmpty()) {
-            add(Tone.BAD, label("problem.tierOwner", id, report.getTierConflict()), link, "problem.tierOwnerAdvice");
-        } else if (!report.getTierFailure().isEmpty()) {
-            add(Tone.WARN, label("problem.tierStore", id, report.getTierFailure()), link, "problem.tierStoreAdvice");
-        } else if (overdue > 0) {
-            add(Tone.WARN, label("problem.tierLag", id, overdue), link, "problem.tierLagAdvice");
-        }
-        if (report.getTierDamagedObjectsCount() > 0) {
-            add(
-                    Tone.BAD,
-                    label("problem.tierDamage", id, report.getTierDamagedObjects(0)),
-                    link,
-                    "problem.tierDamageAdvice");
-        }
+    public static String adviceKey(Problem problem) {
+        return "advice." + camelCase(problem.check());
     }
 
-    private void checkDeletions(ClusterStats cluster) {
-        long lost = SpaceChecks.deletions(cluster.nodes().stream().map(NodeStats::report)).stream()
-                .filter(row -> row.getGroup().isEmpty() && SpaceChecks.isRecentLoss(row, cluster.timeMs()))
-                .mapToLong(EarlyDeletion::getUnconsumed)
-                .sum();
-        if (lost > 0) {
-            add(Tone.BAD, label("problem.deleted", count(lost)), "/nodes", "problem.deletedAdvice");
-        }
+    private static String camelCase(String name) {
+        return NEXT_WORD
+                .matcher(name.toLowerCase(Locale.ROOT))
+                .replaceAll(start -> start.group(1).toUpperCase(Locale.ROOT));
     }
 
-    private void checkPartitions(ClusterStats cluster) {
-        List<PartitionStats> missing = cluster.missingPartitions();
-        if (!missing.isEmpty()) {
-            add(
-                    Tone.BAD,
-                    label("problem.leaderless", missing.size()),
-                    Links.topic(missing.get(0).topic()),
-                    "problem.leaderlessAdvice");
+    static Block.Notice notice(Found found) {
+        Problem problem = found.what().problem();
+        int node = found.finding().node();
+        Object[] arguments = Stream.concat(
+                        node < 0 ? Stream.of() : Stream.of(Cell.text(node)),
+                        found.what().arguments().stream().map(Problems::cell))
+                .toArray();
+        Tone tone = switch (found.finding().severity()) {
+            case CRITICAL -> Tone.BAD;
+            case WARNING -> problem == Problem.NODE || problem == Problem.DELETED ? Tone.BAD : Tone.WARN;
+            case INFO -> Tone.INFO;
+        };
+        return new Block.Notice(tone, label(titleKey(problem), arguments).to(link(found)), label(adviceKey(problem)));
+    }
+
+    private static Cell cell(Object argument) {
+        if (argument instanceof Number number) {
+            return count(number.longValue());
+        } else if (argument instanceof Duration duration) {
+            return seconds(duration.toMillis() / 1_000.0);
         }
-        List<PartitionStats> behind =
-                cluster.partitions().filter(PartitionStats::isUnderReplicated).toList();
-        if (!behind.isEmpty()) {
-            add(Tone.WARN, label("problem.underReplicated", behind.size()), "/nodes", "problem.underReplicatedAdvice");
-        }
+        return argument instanceof Instant instant
+                ? time(instant)
+                : Cell.text(argument.toString().replace("/<unresolved>", ""));
+    }
+
+    private static String link(Found found) {
+        return switch (found.what().problem()) {
+            case SWITCHING, SWITCH_STALLED, ACTIVE_SITE, STANDBY_DOWN, STANDBY_INCOMPLETE, STANDBY_LAG ->
+                StandbyPage.PATH;
+            case OFFLINE, NO_QUORUM, LEADERLESS, FEW_REPLICAS, EXPIRY -> "/topics";
+            default ->
+                found.finding().node() < 0
+                        ? "/nodes"
+                        : Links.node(found.finding().node());
+        };
     }
 
     private void checkGroups(ClusterStats cluster) {

@@ -22,14 +22,14 @@ import io.raftmq.client.admin.SiteCalls;
 import io.raftmq.client.doctor.SiteStatus;
 import io.raftmq.client.doctor.SiteStatus.Copy;
 import io.raftmq.client.doctor.SiteStatus.State;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The two sites, and what the standby has of each partition. */
 final class StandbyPage {
-    private static final String PATH = "/sites";
+    static final String PATH = "/sites";
     private static final Field SITE = Field.subject("site", "sites.site");
 
     private static final Action SWITCH = new Action(
@@ -50,8 +50,8 @@ final class StandbyPage {
 
     private StandbyPage() {}
 
-    static void addTo(Site site) {
-        site.figures(PATH, (request, cluster) -> page(ClusterFacts.sites(cluster)));
+    static void addTo(Site site, IntSupplier metaLeader) {
+        site.figures(PATH, (request, cluster) -> page(cluster, metaLeader.getAsInt()));
         site.actions(SWITCH, REMOVE);
     }
 
@@ -70,35 +70,14 @@ final class StandbyPage {
                 .and("sites.lacking", count(lacking(status)).alarming().to(PATH));
     }
 
-    /** The one problem that explains the others. */
-    static Optional<Block.Notice> problem(SiteStatus status) {
-        List<Integer> down = status.sites().get(1).unreachable();
-        long late = status.worstFirst().stream().filter(Copy::isLate).count();
-        if (!status.switchingFrom().isEmpty()) {
-            return Optional.of(new Block.Notice(
-                    Tone.INFO,
-                    label("sites.switching", status.switchingFrom(), status.active())
-                            .to(PATH),
-                    Cell.NONE));
-        } else if (!down.isEmpty()) {
-            return warning(label("problem.standbyDown", status.standby(), down.toString()));
-        } else if (lacking(status) > 0) {
-            return warning(label("problem.standbyIncomplete", lacking(status)));
-        }
-        return late > 0 ? warning(label("problem.standbyLag", late)) : Optional.empty();
-    }
-
-    private static Optional<Block.Notice> warning(Cell title) {
-        return Optional.of(new Block.Notice(Tone.WARN, title.to(PATH), label("problem.standbyAdvice")));
-    }
-
-    private static Page page(SiteStatus status) {
+    private static Page page(ClusterStats cluster, int metaLeader) {
+        SiteStatus status = ClusterFacts.sites(cluster);
         Page page = new Page(Section.NODES, label("sites.title"));
         if (status.standby().isEmpty()) {
             return page.add(new Block.Notice(Tone.INFO, label("sites.none"), Cell.NONE));
         }
         page.offer(SWITCH.button("site", status.standby()), REMOVE.button("site", status.standby()));
-        problem(status).ifPresent(page::add);
+        Problems.linkedTo(PATH, cluster, metaLeader).forEach(page::add);
         Table copies = new Table(
                 "copies",
                 "sites.copies",

@@ -19,19 +19,17 @@ import io.raftmq.broker.web.console.view.Table;
 import io.raftmq.broker.web.http.Params;
 import io.raftmq.broker.web.http.WebRequest;
 import io.raftmq.client.GroupDescription;
-import io.raftmq.client.GroupSettings;
 import io.raftmq.client.OffsetMove;
 import io.raftmq.client.ops.GroupOps;
 import io.raftmq.client.ops.Loss;
 import io.raftmq.client.ops.Losses;
 import io.raftmq.client.ops.Position;
-import io.raftmq.client.ops.Syntax;
-import io.raftmq.client.wire.text.Durations;
-import java.time.Duration;
+import io.raftmq.client.settings.GroupTable;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,22 +38,11 @@ public final class GroupActions {
     private static final Field GROUP = Field.subject("group", "col.group");
     private static final Field TARGET =
             Field.subject("target", "field.newGroup").as(Field.Input.LINE);
-    private static final Field RETENTION = Field.line("dead-letter-retention", "group.deadLetterRetention", "3d");
-    private static final Field DEFAULTS = Field.line("defaults", "group.defaults", "cluster");
-    private static final Field CANARY = Field.line("canary-property", "group.canaryProperty", "none");
 
     private static final Action ALTER = new Action(
                     "group-alter", "action.settings", "action.alterGroupHelp", "group alter", GroupActions::alter)
-            .with(
-                    GROUP,
-                    Field.line("retry", "group.retry", "1s*2..10m"),
-                    Field.line("max-attempts", "group.maxAttempts", "16"),
-                    Field.select("when-exhausted", "group.whenExhausted", "DEAD_LETTER", "BLOCK"),
-                    Field.line("consume-timeout", "group.consumeTimeout", "15m"),
-                    RETENTION,
-                    Field.select("expired-to", "group.expiredTo", "NOWHERE", "DEAD_LETTER"),
-                    DEFAULTS,
-                    CANARY)
+            .with(GROUP)
+            .withSettings("group", GroupTable.CHANGE, key -> !GroupTable.isLite(key))
             .deleting("group", GroupActions::expiringLetters);
 
     /** For groups that commit offsets, whose clients retry by themselves. */
@@ -65,7 +52,11 @@ public final class GroupActions {
                     "action.groupRetentionHelp",
                     "group alter",
                     GroupActions::alter)
-            .with(GROUP, RETENTION, DEFAULTS, CANARY)
+            .with(GROUP)
+            .withSettings(
+                    "group",
+                    GroupTable.CHANGE,
+                    Set.of("dead-letter-retention", "defaults", GroupTable.CANARY_PROPERTY)::contains)
             .deleting("group", GroupActions::expiringLetters);
 
     static final Action PAUSE = new Action(
@@ -136,41 +127,9 @@ public final class GroupActions {
                 DELETE);
     }
 
-    static Button alterButton(GroupDescription described, String canaryProperty) {
-        String group = described.group();
-        GroupSettings now = described.settings();
-        Function<@Nullable Duration, String> duration = value -> value == null ? "" : Durations.format(value);
-        String defaults = Objects.toString(now.defaults(), "");
-        if (!GroupSetup.isRetriedByBroker(described)) {
-            return ALTER_RETENTION.button(
-                    "group",
-                    group,
-                    RETENTION.name(),
-                    duration.apply(now.deadLetterRetention()),
-                    DEFAULTS.name(),
-                    defaults,
-                    CANARY.name(),
-                    canaryProperty);
-        }
-        return ALTER.button(
-                "group",
-                group,
-                "retry",
-                Syntax.shortText(now.retry()),
-                "max-attempts",
-                Objects.toString(now.maxAttempts(), ""),
-                "when-exhausted",
-                Objects.toString(now.whenExhausted(), ""),
-                "consume-timeout",
-                duration.apply(now.consumeTimeout()),
-                "dead-letter-retention",
-                duration.apply(now.deadLetterRetention()),
-                "expired-to",
-                Objects.toString(now.expiredTo(), ""),
-                DEFAULTS.name(),
-                defaults,
-                CANARY.name(),
-                canaryProperty);
+    static Button alterButton(GroupDescription group, Map<String, String> settings) {
+        return (GroupSetup.isRetriedByBroker(group) ? ALTER : ALTER_RETENTION)
+                .buttonWith(settings, "group", group.group());
     }
 
     private static Outcome alter(WebRequest request, Params form) {
@@ -180,7 +139,7 @@ public final class GroupActions {
 
     private static Loss expiringLetters(WebRequest request, Params form) {
         return Losses.ofAlteringGroup(
-                request.admin(), form.text("group"), AdminParams.ofForm(form).groupSettings());
+                request.admin(), form.text("group"), AdminParams.ofForm(form).settings(GroupTable.CHANGE));
     }
 
     private static Outcome copy(WebRequest request, Params form, @Nullable Instant at) {

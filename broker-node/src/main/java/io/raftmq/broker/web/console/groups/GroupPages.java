@@ -37,6 +37,7 @@ import io.raftmq.client.wire.FilterSyntax;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.GroupMode;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,10 +119,12 @@ public final class GroupPages {
         }
         Optional<GroupDescription> description = Optional.empty();
         GroupCanaries canaries = GroupCanaries.NONE;
+        Map<String, String> settings = new HashMap<>();
         boolean described = false;
         try {
             description = request.admin().describeGroup(name);
             canaries = request.admin().groupCanaries(name);
+            settings.putAll(request.admin().groupSettings(name));
             described = true;
         } catch (RaftMqException e) {
             page.add(new Block.Notice(
@@ -134,7 +137,7 @@ public final class GroupPages {
         String canaryProperty = canaries.property();
         description.ifPresent(found -> {
             if (!broadcast) {
-                page.offer(GroupActions.alterButton(found, canaryProperty));
+                page.offer(GroupActions.alterButton(found, settings));
             }
             if (cluster.image().settingsOf(name).attributes().lite().isSelective()) {
                 page.offer(Button.link("lite", "lite.find", LiteTopicPage.link(name), Permission.OBSERVE));
@@ -190,7 +193,10 @@ public final class GroupPages {
         known.ifPresent(
                 found -> page.add(GroupSetup.members(found)).add(GroupSetup.settings(group, found, canaryProperty)));
         LiteBindings.addTo(
-                page, name, cluster.image().settingsOf(name).attributes().lite());
+                page,
+                name,
+                settings,
+                cluster.image().settingsOf(name).attributes().lite());
         return page;
     }
 

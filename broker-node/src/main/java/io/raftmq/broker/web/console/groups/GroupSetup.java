@@ -14,7 +14,7 @@ import io.raftmq.broker.web.console.view.Tone;
 import io.raftmq.client.GroupCanaries;
 import io.raftmq.client.GroupDescription;
 import io.raftmq.client.GroupSettings;
-import io.raftmq.client.ops.Syntax;
+import io.raftmq.client.settings.SettingSyntax;
 import io.raftmq.client.wire.proto.GroupMode;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ final class GroupSetup {
                     ? facts
                     : facts.and("group.deadLetterRetention", duration(settings.deadLetterRetention()));
         }
-        return facts.and("group.retry", code(Syntax.shortText(settings.retry())))
+        return facts.and("group.retry", code(SettingSyntax.shortText(settings.retry())))
                 .and("group.maxAttempts", text(settings.maxAttempts()))
                 .and(
                         "group.whenExhausted",

@@ -15,7 +15,9 @@ import io.raftmq.broker.web.console.view.Links;
 import io.raftmq.broker.web.console.view.Page;
 import io.raftmq.broker.web.http.Params;
 import io.raftmq.broker.web.http.WebRequest;
+import io.raftmq.client.settings.GroupTable;
 import io.raftmq.meta.model.LiteBinding;
+import java.util.Map;
 
 /** Binding groups to a parent of lite topics. The topic's page offers it, since a group has no page before its first consumer. */
 public final class LiteBindings {
@@ -23,12 +25,10 @@ public final class LiteBindings {
                     "group-bind", "action.bindLite", "action.bindLiteHelp", "group alter", LiteBindings::bind)
             .with(
                     Field.subject("group", "col.group").as(Field.Input.LINE),
-                    Field.line("lite-bind-topic", "binding.parent", "").mandatory(),
-                    flag("lite-wildcard", "binding.wildcard"),
-                    flag("lite-exclusive", "binding.exclusive"),
-                    flag("lite-reset-on-takeover", "binding.resetOnTakeover"),
-                    flag("lite-reset-on-unsubscribe", "binding.resetOnUnsubscribe"),
-                    Field.line("lite-quota", "binding.quota", "2000"));
+                    Field.setting("group", GroupTable.CHANGE.row(GroupTable.BIND_TOPIC))
+                            .mandatory())
+            .withSettings(
+                    "group", GroupTable.CHANGE, key -> GroupTable.isLite(key) && !key.equals(GroupTable.BIND_TOPIC));
 
     private LiteBindings() {}
 
@@ -36,32 +36,18 @@ public final class LiteBindings {
         return BIND.button("lite-bind-topic", topic);
     }
 
-    static void addTo(Page page, String group, LiteBinding lite) {
+    static void addTo(Page page, String group, Map<String, String> settings, LiteBinding lite) {
         if (!lite.isBound()) {
             return;
         }
-        page.offer(BIND.button(
-                "group",
-                group,
-                "lite-bind-topic",
-                lite.topic(),
-                "lite-wildcard",
-                lite.wildcard(),
-                "lite-exclusive",
-                lite.exclusive(),
-                "lite-reset-on-takeover",
-                lite.resetOnTakeover(),
-                "lite-reset-on-unsubscribe",
-                lite.resetOnUnsubscribe(),
-                "lite-quota",
-                lite.quota()));
+        page.offer(BIND.buttonWith(settings, "group", group));
         page.add(Block.Facts.titled("binding", "topic.lite")
-                .and("binding.parent", text(lite.topic()))
-                .and("binding.wildcard", onOrOff(lite.wildcard()))
-                .and("binding.exclusive", onOrOff(lite.exclusive()))
-                .and("binding.resetOnTakeover", onOrOff(lite.resetOnTakeover()))
-                .and("binding.resetOnUnsubscribe", onOrOff(lite.resetOnUnsubscribe()))
-                .and("binding.quota", count(lite.quota())));
+                .and("group.liteBindTopic", text(lite.topic()))
+                .and("group.liteWildcard", onOrOff(lite.wildcard()))
+                .and("group.liteExclusive", onOrOff(lite.exclusive()))
+                .and("group.liteResetOnTakeover", onOrOff(lite.resetOnTakeover()))
+                .and("group.liteResetOnUnsubscribe", onOrOff(lite.resetOnUnsubscribe()))
+                .and("group.liteQuota", count(lite.quota())));
     }
 
     public static Cell onOrOff(boolean on) {
@@ -74,9 +60,5 @@ public final class LiteBindings {
                 AdminParams.ofForm(form).alterGroup(request.admin(), form.text("group")),
                 label("done.saved"),
                 Links.topic(topic));
-    }
-
-    private static Field flag(String name, String key) {
-        return Field.select(name, key, "", "true", "false");
     }
 }

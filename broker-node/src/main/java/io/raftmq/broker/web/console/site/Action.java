@@ -12,6 +12,7 @@ import io.raftmq.broker.web.http.Params;
 import io.raftmq.broker.web.http.WebRequest;
 import io.raftmq.client.ops.Loss;
 import io.raftmq.client.ops.Losses;
+import io.raftmq.client.settings.SettingTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A change that the console offers. Its form and its command line both follow from its fields. Not changed once it is registered. */
@@ -67,6 +69,13 @@ public final class Action {
 
     public Action with(Field... more) {
         fields.addAll(List.of(more));
+        return this;
+    }
+
+    public Action withSettings(String subject, SettingTable<?> table, Predicate<String> keys) {
+        table.options().stream()
+                .filter(row -> keys.test(row.key()))
+                .forEach(row -> fields.add(Field.setting(subject, row)));
         return this;
     }
 
@@ -132,6 +141,18 @@ public final class Action {
     /** @param values alternating names and values that fill the form */
     public Button button(Object... values) {
         return new Button(id, key, Links.with(Links.ACTIONS + id, values), permission, dangerous);
+    }
+
+    /** Also fills each field that has one of these settings. */
+    public Button buttonWith(Map<String, String> settings, Object... values) {
+        List<Object> all = new ArrayList<>(List.of(values));
+        for (Field field : fields) {
+            String value = settings.get(field.name());
+            if (value != null) {
+                all.addAll(List.of(field.name(), value));
+            }
+        }
+        return button(all.toArray());
     }
 
     /** One line, or one for each value of a field that has several. A required field that is empty shows its name. */

@@ -17,13 +17,13 @@ final class TierFacts {
                 .and("tier.local", bytes((double) tier.localBytes()))
                 .and("tier.archived", bytes((double) tier.archivedBytes()));
         if (!local.isOn()) {
-            return facts.and("tier.retention", label("tier.off"));
+            return facts.and("topic.localRetention", label("tier.off"));
         }
         return facts.and("tier.unarchived", bytes((double) tier.unarchivedBytes()))
                 .and("tier.lag", seconds(tier.lagSeconds()))
-                .and("tier.retention", local.ms() < 0 ? label("unit.unlimited") : seconds(local.ms() / 1_000.0))
+                .and("topic.localRetention", local.ms() < 0 ? label("unit.unlimited") : seconds(local.ms() / 1_000.0))
                 .and(
-                        "tier.retentionBytes",
+                        "topic.localRetentionBytes",
                         local.bytes() < 0 ? label("unit.unlimited") : bytes((double) local.bytes()));
     }
 }

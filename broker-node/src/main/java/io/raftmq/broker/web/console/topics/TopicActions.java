@@ -5,12 +5,14 @@ import static io.raftmq.broker.web.console.view.Cell.count;
 import static io.raftmq.broker.web.console.view.Cell.label;
 import static io.raftmq.broker.web.console.view.Cell.text;
 
+import io.raftmq.broker.monitor.stats.TopicStats;
 import io.raftmq.broker.web.AdminParams;
 import io.raftmq.broker.web.console.site.Action;
 import io.raftmq.broker.web.console.site.Inputs;
 import io.raftmq.broker.web.console.site.Outcome;
 import io.raftmq.broker.web.console.site.Review;
 import io.raftmq.broker.web.console.site.Site;
+import io.raftmq.broker.web.console.view.Button;
 import io.raftmq.broker.web.console.view.Cell;
 import io.raftmq.broker.web.console.view.Field;
 import io.raftmq.broker.web.console.view.Links;
@@ -19,71 +21,47 @@ import io.raftmq.broker.web.http.Params;
 import io.raftmq.broker.web.http.WebRequest;
 import io.raftmq.client.Deletion;
 import io.raftmq.client.StartFrom;
-import io.raftmq.client.TopicSettings;
 import io.raftmq.client.ops.Loss;
 import io.raftmq.client.ops.LossAudit;
 import io.raftmq.client.ops.Losses;
 import io.raftmq.client.ops.TopicOps;
+import io.raftmq.client.settings.TopicTable;
+import io.raftmq.meta.model.RouteAnswers;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Creating, changing, auditing, trimming and deleting topics. */
 public final class TopicActions {
     private static final Field TOPIC = Field.subject("topic", "col.topic");
     private static final Field PARTITIONS = Field.line("partitions", "col.partitions", "4");
-    private static final Field REPLICAS = Field.line("replicas", "col.replicas", "");
-    private static final Field[] SETTINGS = {
-        Field.line("retention", "col.retention", "3d"),
-        Field.line("retention-bytes", "topic.retentionBytes", "none"),
-        Field.line("local-retention", "tier.retention", "off"),
-        Field.line("local-retention-bytes", "tier.retentionBytes", "none"),
-        Field.line("standby-replicas", "sites.replicas", "1"),
-        Field.select("lite", "topic.lite", "", "true", "false"),
-        Field.select("flush", "topic.flush", "", "SYNC", "ASYNC"),
-        Field.line("max-message-bytes", "topic.maxMessage", "4MiB"),
-        Field.line("dedupe-window", "topic.dedupe", "4h"),
-        Field.line("backlog-limit", "topic.backlogLimit", "none"),
-        Field.select("disk-full-policy", "topic.diskFull", "", "DEFAULT", "DELETE", "REFUSE")
-    };
 
     static final Action CREATE = new Action(
                     "topic-create", "action.createTopic", "action.createTopicHelp", "topic create", (request, form) -> {
                         int partitions = form.integer("partitions", 1, 10_000, TopicOps.DEFAULT_PARTITIONS);
-                        TopicSettings settings = AdminParams.ofForm(form).newTopic(replicas(form));
                         TopicOps.create(
                                 request.admin(),
                                 form.text("topic"),
                                 partitions,
-                                settings,
-                                AdminParams.ofForm(form).topicExtras(),
+                                AdminParams.ofForm(form).settings(TopicTable.CREATION),
                                 false);
                         return new Outcome(label("done.created", form.text("topic")), Links.topic(form.text("topic")));
                     })
-            .with(TOPIC.as(Field.Input.LINE), PARTITIONS, REPLICAS)
-            .with(SETTINGS);
+            .with(TOPIC.as(Field.Input.LINE), PARTITIONS)
+            .withSettings("topic", TopicTable.CREATION, key -> true);
 
     static final Action ALTER = new Action(
                     "topic-alter", "action.settings", "action.alterTopicHelp", "topic alter", (request, form) -> {
                         int partitions = form.integer("partitions", 1, 10_000, 0);
-                        TopicSettings settings = AdminParams.ofForm(form).topicChange();
-                        TopicOps.alter(
-                                request.admin(),
-                                form.text("topic"),
-                                partitions,
-                                settings,
-                                AdminParams.ofForm(form).topicExtras(),
-                                replicas(form));
+                        request.admin().alterTopicSettings(form.text("topic"), partitions, change(form));
                         return new Outcome(label("done.saved"), Links.topic(form.text("topic")));
                     })
-            .with(TOPIC, PARTITIONS, REPLICAS)
-            .with(SETTINGS)
+            .with(TOPIC, PARTITIONS)
+            .withSettings("topic", TopicTable.CHANGE, key -> true)
             .deleting(
                     "topic",
-                    (request, form) -> Losses.ofAlteringTopic(
-                            request.admin(),
-                            form.text("topic"),
-                            AdminParams.ofForm(form).topicChange()))
+                    (request, form) -> Losses.ofAlteringTopic(request.admin(), form.text("topic"), change(form)))
             .confirmingIf("topic", TopicActions::erasure);
 
     static final Action DELETE = new Action(
@@ -145,15 +123,28 @@ public final class TopicActions {
                 "");
     }
 
-    private static @Nullable Integer replicas(Params form) {
-        return AdminParams.ofForm(form).positive("replicas");
+    /** The replication factor stays blank, since giving it queues moves. */
+    static Button alterButton(TopicStats topic) {
+        Map<String, String> now = new HashMap<>(
+                TopicTable.describe(RouteAnswers.settings(topic.topic().config())));
+        now.remove(TopicTable.REPLICAS);
+        return ALTER.buttonWith(
+                now,
+                "topic",
+                topic.topic().name(),
+                "partitions",
+                topic.partitions().size());
+    }
+
+    private static Map<String, String> change(Params form) {
+        return AdminParams.ofForm(form).settings(TopicTable.CHANGE);
     }
 
     private static Optional<Cell> erasure(WebRequest request, Params form) {
-        Integer replicas = replicas(form);
-        if (replicas == null) {
+        if (form.optional(TopicTable.REPLICAS).isEmpty()) {
             return Optional.empty();
         }
+        int replicas = form.integer(TopicTable.REPLICAS, 1, Integer.MAX_VALUE);
         int erased = TopicOps.erasedReplicas(request.admin(), form.text("topic"), replicas);
         return erased == 0
                 ? Optional.empty()

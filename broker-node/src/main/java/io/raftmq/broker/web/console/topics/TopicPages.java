@@ -30,13 +30,10 @@ import io.raftmq.broker.web.console.view.Section;
 import io.raftmq.broker.web.console.view.Table;
 import io.raftmq.broker.web.console.view.Tone;
 import io.raftmq.broker.web.http.HttpError;
-import io.raftmq.client.wire.text.Durations;
-import io.raftmq.client.wire.text.Sizes;
 import io.raftmq.meta.model.BacklogLimit;
 import io.raftmq.meta.model.LocalRetention;
 import io.raftmq.meta.model.RetentionTimes;
 import io.raftmq.meta.model.TopicConfig;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -85,7 +82,6 @@ public final class TopicPages {
     private static Page detail(String name, ClusterStats cluster, History history) {
         TopicStats topic = cluster.topic(name).orElseThrow(() -> HttpError.notFound("there is no topic " + name));
         TopicConfig config = topic.topic().config();
-        String diskFull = config.diskFullPolicy().name().replace("DISK_FULL_", "");
         LocalRetention local = config.localRetention();
         BacklogLimit limit = topic.topic().backlogLimit();
         Optional<TopicStats.Tier> tier = topic.tier(cluster.timeMs());
@@ -100,31 +96,7 @@ public final class TopicPages {
                                 "topic.browse",
                                 Links.with("/messages", "topic", name),
                                 Permission.READ_BODIES),
-                        TopicActions.ALTER.button(
-                                "topic",
-                                name,
-                                "partitions",
-                                topic.partitions().size(),
-                                "retention",
-                                Durations.format(Duration.ofMillis(config.retentionMs())),
-                                "retention-bytes",
-                                Sizes.format(config.retentionBytes()),
-                                "local-retention",
-                                local.isOn() ? Durations.format(Duration.ofMillis(local.ms())) : "",
-                                "local-retention-bytes",
-                                local.isOn() ? Sizes.format(local.bytes()) : "",
-                                "standby-replicas",
-                                config.standbyReplicas() == 1 ? "" : config.standbyReplicas(),
-                                "flush",
-                                flush,
-                                "max-message-bytes",
-                                Sizes.format(config.maxMessageBytes()),
-                                "dedupe-window",
-                                Durations.format(Duration.ofMillis(config.dedupeWindowMs())),
-                                "backlog-limit",
-                                limit.isOn() ? limit.messages() : "",
-                                "disk-full-policy",
-                                diskFull),
+                        TopicActions.alterButton(topic),
                         TopicActions.AUDIT.button("topic", name));
         TopicPermissions.offer(page, topic.topic());
         if (config.attributes().isLite()) {
@@ -182,7 +154,7 @@ public final class TopicPages {
                                         ? label("unit.unlimited")
                                         : bytes((double) config.retentionBytes()))
                         .and(
-                                "sites.replicas",
+                                "topic.standbyReplicas",
                                 cluster.image().sites().hasStandby()
                                         ? count(config.standbyReplicas())
                                         : label("topic.noStandby"))
@@ -191,10 +163,10 @@ public final class TopicPages {
                                 "topic.lite",
                                 LiteBindings.onOrOff(config.attributes().isLite()))
                         .and("topic.flush", text(flush))
-                        .and("topic.maxMessage", bytes(config.maxMessageBytes()))
-                        .and("topic.dedupe", seconds(config.dedupeWindowMs() / 1_000.0))
+                        .and("topic.maxMessageBytes", bytes(config.maxMessageBytes()))
+                        .and("topic.dedupeWindow", seconds(config.dedupeWindowMs() / 1_000.0))
                         .and(
-                                "topic.diskFull",
+                                "topic.diskFullPolicy",
                                 tiered
                                         ? label("tier.neverEarly")
                                         : config.mayDeleteConsumed()

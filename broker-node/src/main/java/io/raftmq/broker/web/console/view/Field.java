@@ -1,7 +1,9 @@
 package io.raftmq.broker.web.console.view;
 
 import io.raftmq.broker.web.http.Params;
+import io.raftmq.client.settings.SettingRow;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An input of a form.
@@ -35,6 +37,18 @@ public record Field(
 
     public static Field select(String name, String key, String... choices) {
         return new Field(name, key, Input.SELECT, "--" + name, "", false, List.of(choices));
+    }
+
+    /** A setting of a topic or group, whose label has the key {@code subject.name}. Left blank, it keeps its value. */
+    public static Field setting(String subject, SettingRow row) {
+        String key = subject + "." + row.name();
+        List<String> choices = row.kind().choices();
+        return choices.isEmpty()
+                ? line(row.key(), key, row.initial())
+                : select(
+                        row.key(),
+                        key,
+                        Stream.concat(Stream.of(""), choices.stream()).toArray(String[]::new));
     }
 
     public Field as(Input other) {

@@ -25,11 +25,11 @@ public final class GroupNotices {
     public static Optional<Block.Notice> of(GroupStats group, MetadataImage image) {
         Backlog backlog = group.backlog();
         if (group.paused()) {
-            return warning(label("problem.paused", group.name()), "problem.pausedAdvice", group, "");
+            return warning(label("problem.paused", group.name()), "advice.pausedGroup", group, "");
         } else if (backlog.heldSeconds() > STUCK_SECONDS) {
             return warning(
                     label("problem.stuck", group.name(), seconds(backlog.heldSeconds())),
-                    "problem.stuckAdvice",
+                    "advice.stuckGroup",
                     group,
                     "#outstanding");
         } else if (backlog.readySeconds() > LAG_SECONDS) {
@@ -55,7 +55,7 @@ public final class GroupNotices {
                                         Cell.count(excess.getLag()),
                                         Cell.count(excess.getLimit()))
                                 .to(Links.group(excess.getGroup())),
-                        label("problem.backlogAdvice")));
+                        label("advice.backlogLimit")));
     }
 
     /** A badge for lists; nothing for a group that is neither paused nor stuck. */
@@ -76,9 +76,7 @@ public final class GroupNotices {
         } else if (group.rates().messagesOut() > 0) {
             return "problem.lagAdvice";
         }
-        return group.backlog().inFlight() + group.backlog().retrying() > 0
-                ? "problem.stuckAdvice"
-                : "problem.idleAdvice";
+        return group.backlog().inFlight() + group.backlog().retrying() > 0 ? "advice.stuckGroup" : "problem.idleAdvice";
     }
 
     private static Optional<Block.Notice> warning(Cell title, String adviceKey, GroupStats group, String anchor) {

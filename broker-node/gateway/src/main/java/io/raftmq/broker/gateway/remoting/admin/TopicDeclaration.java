@@ -7,16 +7,20 @@ import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.route.QueueCounts;
 import io.raftmq.broker.gateway.remoting.route.Topics;
+import io.raftmq.client.settings.SettingRow;
+import io.raftmq.client.settings.TopicTable;
 import io.raftmq.client.wire.LiteTopics;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.AlterTopicRequest;
 import io.raftmq.client.wire.proto.CreateTopicRequest;
-import io.raftmq.client.wire.proto.TopicSettings;
 import io.raftmq.client.wire.proto.TopicSettingsChange;
+import io.raftmq.client.wire.text.ValueException;
+import io.raftmq.meta.model.RouteAnswers;
 import io.raftmq.meta.model.Topic;
 import io.raftmq.meta.model.TopicConfig;
 import io.raftmq.meta.record.FeatureLevel;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,11 @@ import org.jspecify.annotations.Nullable;
 public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsChange change) {
     public static final List<String> MESSAGE_TYPES =
             List.of("NORMAL", "FIFO", "DELAY", "TRANSACTION", "PRIORITY", "LITE", "MIXED", "UNSPECIFIED");
+
+    /** The settings that RocketMQ lacks. */
+    private static final List<SettingRow> ATTRIBUTES = TopicTable.CHANGE.rows().stream()
+            .filter(row -> !row.attribute().isEmpty())
+            .toList();
 
     private static final long HOUR_MS = 3_600_000;
     private static final int READ_WRITE = QueueCounts.READABLE | QueueCounts.WRITABLE;
@@ -57,16 +66,17 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
         if (featureLevel < FeatureLevel.LITE && change.getMessageType().equals(LiteTopics.MESSAGE_TYPE)) {
             throw fields.needsUpgrade("message.type=LITE", FeatureLevel.LITE);
         }
-        fields.require(
-                change.getBacklogLimit() <= 0 || featureLevel >= FeatureLevel.BACKLOG_LIMIT,
-                "backlog.limit requires feature level " + FeatureLevel.BACKLOG_LIMIT);
+        for (SettingRow row : ATTRIBUTES) {
+            int level = row.levelFor(change.build());
+            if (featureLevel < level) {
+                throw fields.needsUpgrade(row.attribute(), level);
+            }
+        }
         if (featureLevel < FeatureLevel.ATTRIBUTES) {
             if (!queues.equals(QueueCounts.of(queues.read()))) {
                 throw fields.needsUpgrade("setting a permission other than 6, or unequal queue counts,");
             }
-            if (change.getDedupeRetries()) {
-                throw fields.needsUpgrade("dedupe.retries");
-            }
+
             // Every topic keeps its order and takes every type, also without these.
             change.clearOrdered().clearMessageType();
         }
@@ -104,21 +114,11 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
                 fields.require(hours >= -1, "reserve.time must be a number of hours, or -1 for the default retention");
                 change.setRetentionMs(hours > 0 ? hours * HOUR_MS : defaultRetentionMs);
             }
-            case "dedupe.retries" -> {
-                fields.require(value.matches("true|false|"), "dedupe.retries must be true or false");
-                change.setDedupeRetries(value.equals("true"));
-            }
             case "lite.topic.expiration" ->
                 fields.require(
                         value.matches("-1|0|"),
                         "leave out lite.topic.expiration, or set it to -1: idle lite topics are not limited here, and end when retention removes their messages."
                                 + " reserve.time shortens that, but for the messages of active ones too");
-            case "backlog.limit" -> {
-                fields.require(
-                        value.matches("[1-9][0-9]{0,17}|-1|"),
-                        "backlog.limit must be a positive number of messages, or -1 for no limit");
-                change.setBacklogLimit(value.isEmpty() ? TopicConfig.UNLIMITED : Long.parseLong(value));
-            }
             case "cleanup.policy" ->
                 fields.require(
                         value.isEmpty() || value.equals("DELETE"),
@@ -127,7 +127,18 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
                 fields.require(
                         value.isEmpty() || value.equals("SimpleCQ"),
                         "queue.type must be SimpleCQ, which takes batches too");
-            default -> throw fields.invalid("the attribute " + RefusedException.quote(key) + " is not supported");
+            default -> {
+                SettingRow row = ATTRIBUTES.stream()
+                        .filter(each -> each.attribute().equals(key))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                fields.invalid("the attribute " + RefusedException.quote(key) + " is not supported"));
+                try {
+                    row.set(change, value.isEmpty() ? row.initial() : value);
+                } catch (ValueException e) {
+                    throw fields.invalid(key + ": " + e.unquoted());
+                }
+            }
         }
     }
 
@@ -137,20 +148,13 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
         return CreateTopicRequest.newBuilder()
                 .setName(TopicNames.toNative(name))
                 .setPartitions(partitions)
-                .setSettings(TopicSettings.newBuilder()
+                .setSettings(TopicTable.forCreation(change).toBuilder()
                         .setMaxMessageBytes(
                                 SystemTopic.groupOf(name) != null
                                         ? TopicConfig.LARGEST_MAX_MESSAGE_BYTES
                                         : Topics.MAX_MESSAGE_BYTES)
-                        .setRetentionMs(change.getRetentionMs())
-                        .setReadDisabled(change.getReadDisabled())
-                        .setWriteDisabled(change.getWriteDisabled())
                         .setReadQueues(stored(queues.read(), partitions))
-                        .setWriteQueues(stored(queues.write(), partitions))
-                        .setMessageType(change.getMessageType())
-                        .setOrdered(change.getOrdered())
-                        .setBacklogLimit(change.getBacklogLimit())
-                        .setDedupeRetries(change.getDedupeRetries()))
+                        .setWriteQueues(stored(queues.write(), partitions)))
                 .build();
     }
 
@@ -203,11 +207,11 @@ public record TopicDeclaration(String name, QueueCounts queues, TopicSettingsCha
         if (topic != null && topic.config().retentionMs() % HOUR_MS == 0) {
             attributes.put("reserve.time", Long.toString(topic.config().retentionMs() / HOUR_MS));
         }
-        if (topic != null && topic.config().attributes().dedupeRetries()) {
-            attributes.put("dedupe.retries", "true");
-        }
-        if (topic != null && topic.backlogLimit().isOn()) {
-            attributes.put("backlog.limit", Long.toString(topic.backlogLimit().messages()));
+        if (topic != null) {
+            Map<String, String> values = TopicTable.describe(RouteAnswers.settings(topic.config()));
+            ATTRIBUTES.stream()
+                    .filter(row -> !row.in(values).equals(row.initial()))
+                    .forEach(row -> attributes.put(row.attribute(), row.in(values)));
         }
         return config;
     }

@@ -1,36 +1,33 @@
-package io.raftmq.client.admin;
+package io.raftmq.client.settings;
 
 import io.raftmq.client.GroupSettings;
+import io.raftmq.client.LiteGroupSettings;
 import io.raftmq.client.RetryPolicy;
 import io.raftmq.client.wire.proto.ExpiredTo;
+import io.raftmq.client.wire.proto.LiteSettings;
 import io.raftmq.client.wire.proto.RetryBackoff;
 import io.raftmq.client.wire.proto.RetryLadder;
 import io.raftmq.client.wire.proto.WhenExhausted;
 import java.time.Duration;
+import java.util.Optional;
 
 /** A group's settings to the wire and back. Pure. */
-final class GroupSettingsWire {
+public final class GroupSettingsWire {
     private static final Duration FOR_EVER = Duration.ofMillis(-1);
 
     private GroupSettingsWire() {}
 
-    static io.raftmq.client.wire.proto.GroupSettings of(GroupSettings settings) {
+    public static io.raftmq.client.wire.proto.GroupSettings of(GroupSettings settings) {
         io.raftmq.client.wire.proto.GroupSettings.Builder wire = io.raftmq.client.wire.proto.GroupSettings.newBuilder();
-        if (settings.retry() != null) {
-            wire.setRetry(retry(settings.retry()));
-        }
-        if (settings.maxAttempts() != null) {
-            wire.setMaxAttempts(settings.maxAttempts());
-        }
+        Optional.ofNullable(settings.retry()).map(GroupSettingsWire::retry).ifPresent(wire::setRetry);
+        Optional.ofNullable(settings.maxAttempts()).ifPresent(wire::setMaxAttempts);
         if (settings.whenExhausted() != null) {
             wire.setWhenExhausted(
                     settings.whenExhausted() == GroupSettings.WhenExhausted.BLOCK
                             ? WhenExhausted.EXHAUSTED_BLOCK
                             : WhenExhausted.EXHAUSTED_DEAD_LETTER);
         }
-        if (settings.consumeTimeout() != null) {
-            wire.setConsumeTimeoutMs(settings.consumeTimeout().toMillis());
-        }
+        Optional.ofNullable(settings.consumeTimeout()).map(Duration::toMillis).ifPresent(wire::setConsumeTimeoutMs);
         if (settings.deadLetterRetention() != null) {
             Duration retention = settings.deadLetterRetention();
             wire.setDeadLetterRetentionMs(retention.isNegative() ? -1 : retention.toMillis());
@@ -41,16 +38,38 @@ final class GroupSettingsWire {
                             ? ExpiredTo.EXPIRED_DEAD_LETTER
                             : ExpiredTo.EXPIRED_NOWHERE);
         }
-        if (settings.defaults() != null) {
-            wire.setDefaults(settings.defaults());
-        }
-        if (settings.paused() != null) {
-            wire.setPaused(settings.paused());
-        }
+        Optional.ofNullable(settings.defaults()).ifPresent(wire::setDefaults);
+        Optional.ofNullable(settings.paused()).ifPresent(wire::setPaused);
         return wire.build();
     }
 
-    private static io.raftmq.client.wire.proto.RetryPolicy retry(RetryPolicy policy) {
+    public static io.raftmq.client.wire.proto.GroupSettings of(LiteGroupSettings change) {
+        LiteSettings.Builder lite = LiteSettings.newBuilder();
+        Optional.ofNullable(change.bindTopic()).ifPresent(lite::setBindTopic);
+        Optional.ofNullable(change.wildcard()).ifPresent(lite::setWildcard);
+        Optional.ofNullable(change.exclusive()).ifPresent(lite::setExclusive);
+        Optional.ofNullable(change.resetOnTakeover()).ifPresent(lite::setResetOnTakeover);
+        Optional.ofNullable(change.resetOnUnsubscribe()).ifPresent(lite::setResetOnUnsubscribe);
+        Optional.ofNullable(change.quota()).ifPresent(lite::setQuota);
+        return io.raftmq.client.wire.proto.GroupSettings.newBuilder()
+                .setLite(lite)
+                .build();
+    }
+
+    /** Empty for a group that is not bound to a topic. */
+    public static Optional<LiteGroupSettings> from(LiteSettings lite) {
+        return lite.getBindTopic().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new LiteGroupSettings(
+                        lite.getBindTopic(),
+                        lite.getWildcard(),
+                        lite.getExclusive(),
+                        lite.getResetOnTakeover(),
+                        lite.getResetOnUnsubscribe(),
+                        lite.getQuota()));
+    }
+
+    static io.raftmq.client.wire.proto.RetryPolicy retry(RetryPolicy policy) {
         io.raftmq.client.wire.proto.RetryPolicy.Builder wire = io.raftmq.client.wire.proto.RetryPolicy.newBuilder();
         if (policy instanceof RetryPolicy.Ladder ladder) {
             wire.setLadder(RetryLadder.newBuilder()
@@ -65,7 +84,7 @@ final class GroupSettingsWire {
         return wire.build();
     }
 
-    static GroupSettings from(io.raftmq.client.wire.proto.GroupSettings wire) {
+    public static GroupSettings from(io.raftmq.client.wire.proto.GroupSettings wire) {
         return new GroupSettings(
                 retry(wire.getRetry()),
                 wire.getMaxAttempts(),
@@ -81,7 +100,7 @@ final class GroupSettingsWire {
                 wire.hasDefaults() ? wire.getDefaults() : null);
     }
 
-    private static RetryPolicy retry(io.raftmq.client.wire.proto.RetryPolicy wire) {
+    static RetryPolicy retry(io.raftmq.client.wire.proto.RetryPolicy wire) {
         if (wire.hasExponential()) {
             RetryBackoff growing = wire.getExponential();
             return RetryPolicy.exponential(
