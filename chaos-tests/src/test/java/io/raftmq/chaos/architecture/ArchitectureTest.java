@@ -1,9 +1,9 @@
 package io.raftmq.chaos.architecture;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -176,7 +176,7 @@ final class ArchitectureTest {
             .and(layers("client.", "producer..", "routing..", "net..", "wire.."))
             .and(forbid("client.wire..", "client"))
             .and(forbid("client.settings..", "client.cli..", "client.admin..", "client.routing..", "client.net.."))
-.and(forbid("client.objectstore..", "client", "client.cli..", "client.admin.."))
+            .and(forbid("client.objectstore..", "client", "client.cli..", "client.admin.."))
             .and(classes()
                     .that()
                     .resideInAPackage("io.raftmq.client")

@@ -1,11 +1,11 @@
 package io.raftmq.broker.system.admin;
 
-import io.raftmq.client.TopicDescription;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.fixture.GuardedGateway;
 import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.client.TopicDescription;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.User;
 import io.raftmq.client.cli.RaftMqCli;
@@ -109,7 +109,9 @@ class TypedValuesTest {
 
     @Test
     void aRefusedChangeOfATopicChangesNothing() throws Exception {
-        TopicSettings before = gateway.admin().createTopic("%DEAD%x", 1, TopicSettings.defaults()).settings();
+        TopicSettings before = gateway.admin()
+                .createTopic("%DEAD%x", 1, TopicSettings.defaults())
+                .settings();
         for (String[] refused :
                 new String[][] {{"backlog-limit", "backlogLimit", "5"}, {"replicas", "replicationFactor", "3"}}) {
             run(
@@ -129,9 +131,9 @@ class TypedValuesTest {
                     .allMatch(response -> response.startsWith("4") && response.contains("cannot have"));
 
             TopicDescription after = gateway.admin().describeTopic("%DEAD%x").orElseThrow();
-assertThat(after.settings()).isEqualTo(before);
-assertThat(after.partitions()).hasSize(1);
-}
+            assertThat(after.settings()).isEqualTo(before);
+            assertThat(after.partitions()).hasSize(1);
+        }
     }
 
     @Test
