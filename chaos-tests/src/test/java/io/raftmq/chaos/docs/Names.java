@@ -1,6 +1,8 @@
 package io.raftmq.chaos.docs;
 
 import io.raftmq.broker.config.Setting;
+import io.raftmq.client.settings.GroupTable;
+import io.raftmq.client.settings.TopicTable;
 import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.util.Arrays;
@@ -24,6 +26,8 @@ final class Names {
 
     Names() {
         Arrays.stream(Setting.values()).map(Setting::environmentName).forEach(words::add);
+        TopicTable.CHANGE.options().forEach(row -> words.add("--" + row.key()));
+        GroupTable.CHANGE.options().forEach(row -> words.add("--" + row.key()));
         ModuleFinder.ofSystem()
                 .findAll()
                 .forEach(module -> words.add(module.descriptor().name()));
