@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A classic group of three consumers on one queue, the events that happen to it, and what must hold.
  *
- * <p>Not modelled: seeks, retries, cohorts that stand by, {@link ReadAhead}, and, without canaries, nodes that disagree about the members.
+ * <p>Not modelled: the retry topic's own queue, cohorts that stand by, {@link ReadAhead}, and, without canaries, nodes that disagree about the members.
  */
 final class ClassicModel {
     enum Action {
@@ -39,6 +39,12 @@ final class ClassicModel {
         /** All threads of one consumer take a turn. */
         WORK(12),
         // Each history has a random subset of the rest.
+        /** The application of a lite pull consumer chooses an offset. */
+        SEEK(4),
+        /** A concurrent listener fails, and its client sends the message back for a retry. */
+        SEND_BACK(8),
+        /** A listener gets the oldest retry. */
+        RETRY(2),
         REASSIGN(3),
         RECONNECT(2),
         CRASH(2),
@@ -84,6 +90,7 @@ final class ClassicModel {
 
     private final Kind kind;
     private final ModelQueue queue = new ModelQueue();
+    private final ModelRetries retries = new ModelRetries();
     private final ModelGateway gateway;
     private final List<ModelConsumer> consumers = new ArrayList<>();
     private final @Nullable StringBuilder trace;
@@ -145,6 +152,9 @@ final class ClassicModel {
         for (Event event : history) {
             happened.add(event.action());
             apply(event.action(), consumers.get(event.consumer()), event.choice());
+            if (!isUndisturbed()) {
+                consumers.forEach(consumer -> consumer.sought.clear());
+            }
             if (event.choice() % 2 == 0) {
                 queue.finishSearches();
             }
@@ -184,6 +194,9 @@ final class ClassicModel {
             case HEARTBEAT -> gateway.heartbeat(consumer);
             case WAIT -> pass(choice % 4 == 3 ? ClassicDecider.LOCK_MS : 1_000);
             case WORK -> work(consumer, 1 + choice % 8);
+            case SEEK -> seek(consumer, retainedOffset(choice / 2), choice % 2 == 0);
+            case SEND_BACK -> sendBack(consumer, choice);
+            case RETRY -> retries.deliverOldest();
             case REASSIGN -> firstInLine = consumers.indexOf(consumer);
             case RECONNECT -> consumer.disconnect();
             case CRASH -> consumer.crash();
@@ -203,11 +216,56 @@ final class ClassicModel {
             case RESET -> reset(retainedOffset(choice));
             case RECREATE -> recreate();
             case CHANGE_FILTER -> changeFilter(consumer);
-            case RECOVER -> recover(Math.max(recoveredIndex, queue.lastIndex() - choice % 12));
+            case RECOVER -> recover(Math.max(recoveredIndex, queue.lastIndex() - choice % 12), choice / 12 % 4);
             case DEPLOY -> deploy(consumer, choice % 4 % 3, choice / 4 % 3);
             case FORGET_DEPARTED -> changeCanaries().forgetDeparted();
             case TOGGLE_PROPERTY -> changeCanaries().toggleProperty();
             case USE_LAGGING_GATEWAY -> useLaggingGateway(consumer, choice);
+        }
+    }
+
+    /** The group gives up the messages that the consumer skips, and the consumer is owed those that it returns to. */
+    private void seek(ModelConsumer consumer, long offset, boolean commits) {
+        if (kind != Kind.LITE_PULL || !consumer.hasQueue()) {
+            return;
+        }
+        // Until the group has an offset, its first pull sets the start for all filters.
+        boolean forAll = queue.committed() < 0 || gateway.canaries != null;
+        waive(message -> message.offset < offset && (forAll || message.tag == consumer.filter));
+        consumer.seek(offset);
+        if (isUndisturbed()) {
+            queue.messages.subList((int) offset, (int) queue.end()).stream()
+                    .filter(message -> message.tag == consumer.filter)
+                    .forEach(consumer.sought::add);
+        }
+        consumer.pull(1);
+        if (commits) {
+            commit(consumer);
+            long stored = queue.latestOffset();
+            if (isUndisturbed() && stored != offset) {
+                throw new AssertionError("the seek to " + offset + " leaves the offset at " + stored);
+            }
+        }
+    }
+
+    private boolean isUndisturbed() {
+        return Collections.disjoint(happened, CAUSES_OF_MOVES);
+    }
+
+    /** The client commits past the message, so from now on only its copy leads to it. */
+    private void sendBack(ModelConsumer consumer, int choice) {
+        if (kind != Kind.PUSH) {
+            return;
+        }
+        consumer.rebalance(isAssigned(consumer), false);
+        consumer.pull(2);
+        Message message = consumer.next(choice);
+        if (message != null && consumer.owed.contains(message)) {
+            gateway.sendBack(message, retries.store(message));
+            consumer.consume(choice);
+        }
+        if (choice % 4 != 3) {
+            work(consumer, 4);
         }
     }
 
@@ -275,7 +333,7 @@ final class ClassicModel {
         if (trace != null) {
             trace.append(String.format("%-22s %-40s %s%n", after, queue, consumer));
         }
-        if (consumer.moves > 0 && Collections.disjoint(happened, CAUSES_OF_MOVES)) {
+        if (consumer.moves > 0 && isUndisturbed()) {
             throw new AssertionError(consumer.id + " was moved without a cause");
         }
         long committed = queue.committed();
@@ -332,6 +390,9 @@ final class ClassicModel {
             }
             if (consumer.owed.stream().anyMatch(wanted)) {
                 throw new AssertionError(consumer.id + " never gets " + consumer.owed);
+            }
+            if (!consumer.sought.isEmpty()) {
+                throw new AssertionError(consumer.id + " has sought " + consumer.sought + " in vain");
             }
         }
         if (!hasCommittedPast(end, wanted)) {
@@ -402,6 +463,7 @@ final class ClassicModel {
 
     private void waive(Predicate<Message> unwanted) {
         consumers.forEach(consumer -> consumer.owed.removeIf(unwanted));
+        retries.waive(unwanted);
     }
 
     private long retainedOffset(int choice) {
@@ -434,9 +496,11 @@ final class ClassicModel {
         recoveredIndex = 0;
     }
 
-    private void recover(long lastKept) {
+    private void recover(long lastKept, int lostCopies) {
         restartGateway();
-        queue.recover(lastKept);
+        ModelRetries.Loss loss = retries.recover(lostCopies);
+        queue.recover(lastKept, loss::includes);
+        loss.originals().forEach(this::owe);
         consumers.forEach(consumer ->
                 queue.messages.stream().filter(consumer::hasPassedOver).forEach(passedOverAtRecovery::add));
         waive(message -> message.offset >= queue.end());
@@ -458,5 +522,6 @@ final class ClassicModel {
         gateway.filters.clear();
         consumers.forEach(member -> gateway.filters.add(member.filter));
         consumer.owed.removeIf(message -> kind == Kind.BROADCAST || !gateway.filters.contains(message.tag));
+        retries.waive(message -> !gateway.filters.contains(message.tag));
     }
 }

@@ -22,31 +22,21 @@ class ClassicModelTest {
     private static final long SEED = Long.getLong("chaos.seed", 1);
     private static final int HISTORIES = Integer.getInteger("classic.histories", 500);
 
-    /**
-     * These histories are known to pass, and the seed selects among them: an unrelated commit must not fail on a rare history.
-     * A higher count explores new ones. Run all of them after changing the model.
-     */
-    private static final int KNOWN_HISTORIES = 10_000;
-
-    private static final int KNOWN_CANARY_HISTORIES = 2_000;
-
     @ParameterizedTest
     @EnumSource(Kind.class)
     void noWantedMessageIsSkippedAndEveryConsumerSettles(Kind kind) {
-        long first = new SplittableRandom(SEED).nextInt(KNOWN_HISTORIES);
-        for (int i = 0; i < HISTORIES; i++) {
-            assertHolds(kind, ClassicModel.history((first + i) % Math.max(KNOWN_HISTORIES, HISTORIES)));
-        }
+        seeds(HISTORIES).forEach(seed -> assertHolds(kind, ClassicModel.history(seed)));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"PUSH", "ORDERLY", "LITE_PULL"})
     void canariesComeAndGoWithoutLoss(Kind kind) {
-        long first = new SplittableRandom(SEED).nextInt(KNOWN_CANARY_HISTORIES);
-        int count = HISTORIES / 5;
-        for (int i = 0; i < count; i++) {
-            assertHolds(kind, ClassicModel.historyWithCanaries((first + i) % Math.max(KNOWN_CANARY_HISTORIES, count)));
-        }
+        seeds(HISTORIES / 5).forEach(seed -> assertHolds(kind, ClassicModel.historyWithCanaries(seed)));
+    }
+
+    /** Half of the histories are the same in every run, and the others are new with each seed. */
+    private static LongStream seeds(int count) {
+        return LongStream.concat(LongStream.range(0, count / 2), new SplittableRandom(SEED).longs(count - count / 2));
     }
 
     /** Shortened histories that once failed. */
@@ -96,6 +86,8 @@ class ClassicModelTest {
         "CANARIES_NOT_IN_ID, PUSH, has passed",
         "UNMATCHED_NOT_PASSED, PUSH, offset stays",
         "UNMATCHED_NOT_PASSED, LITE_PULL, offset stays",
+        "SEEKS_ONLY_ADVANCE, LITE_PULL, leaves the offset",
+        "SEND_BACKS_NOT_RECORDED, PUSH, has passed",
         "MOVES_FOREVER, LITE_PULL, does not settle",
         "ALWAYS_SPLIT, PUSH, without a cause"
     })

@@ -5,10 +5,12 @@ import io.raftmq.client.wire.proto.ClassicAction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What RocketMQ's Java client does with one queue, modelled on {@code DefaultMQPushConsumerImpl}, {@code DefaultLitePullConsumerImpl},
@@ -32,6 +34,9 @@ final class ModelConsumer {
 
     /** The messages that a listener must still see. The members of a clustering group share the set. */
     final Set<Message> owed;
+
+    /** The messages that a seek has returned to. They are owed to this consumer, as long as it keeps the queue. */
+    final Set<Message> sought = new LinkedHashSet<>();
 
     private final Kind kind;
     private final ModelGateway gateway;
@@ -134,6 +139,17 @@ final class ModelConsumer {
         }
     }
 
+    /** The client first asks for the queue's bounds. The offset also replaces how far the application has polled. */
+    void seek(long offset) {
+        gateway.maxOffset(this);
+        prefetched.clear();
+        cached.clear();
+        sought.clear();
+        next = offset;
+        polled = offset;
+        forgotPolled = false;
+    }
+
     void pull(int most) {
         if (!isActive()) {
             return;
@@ -170,14 +186,25 @@ final class ModelConsumer {
         }
     }
 
-    /** Returns false if there is nothing to consume. Concurrent listeners finish in any order. */
-    boolean consume(int choice) {
+    /** The message that a listener finishes next, if any. Concurrent listeners finish in any order. */
+    @Nullable
+    Message next(int choice) {
         if (!isActive() || prefetched.isEmpty()) {
-            return false;
+            return null;
         }
         boolean inOrder = kind == Kind.ORDERLY || kind == Kind.LITE_PULL;
-        Message message = prefetched.remove(inOrder ? 0 : choice % prefetched.size());
+        return prefetched.get(inOrder ? 0 : choice % prefetched.size());
+    }
+
+    /** Returns false if there is nothing to consume. */
+    boolean consume(int choice) {
+        Message message = next(choice);
+        if (message == null) {
+            return false;
+        }
+        prefetched.remove(message);
         owed.remove(message);
+        sought.remove(message);
         long position = cached.isEmpty() ? NONE : lastCached + 1;
         cached.remove(message.offset);
         position = cached.isEmpty() ? position : cached.first();
@@ -225,6 +252,7 @@ final class ModelConsumer {
     private void forgetQueue() {
         prefetched.clear();
         cached.clear();
+        sought.clear();
         next = NONE;
         movedTo = NONE;
         polled = NONE;

@@ -35,6 +35,8 @@ final class ModelGateway {
         /** The stable members keep their position when a canary comes or goes. */
         CANARIES_NOT_IN_ID,
         UNMATCHED_NOT_PASSED,
+        SEEKS_ONLY_ADVANCE,
+        SEND_BACKS_NOT_RECORDED,
         /** A whole queue is treated as a split with one filter. A new leader then moves every consumer that is ahead of its commit. */
         ALWAYS_SPLIT
     }
@@ -56,6 +58,9 @@ final class ModelGateway {
         long recordedUid;
         long givenUid;
         long given;
+
+        /** Whether a lite pull consumer has read the queue. */
+        boolean served;
     }
 
     /** The tags that members subscribe to; each is a filter. */
@@ -122,9 +127,22 @@ final class ModelGateway {
         return queue.call(request(client, action).build()).getLockHolder().equals(client.id);
     }
 
+    /** As {@code CopyRecorder}. */
+    void sendBack(Message original, ModelRetries.Copy copy) {
+        if (fault != Fault.SEND_BACKS_NOT_RECORDED) {
+            queue.call(ClassicQueueRequest.newBuilder()
+                    .setGroup(ModelQueue.GROUP)
+                    .setAction(ClassicAction.CLASSIC_SENT_BACK)
+                    .setOffset(original.offset)
+                    .setCopyCluster(copy.cluster())
+                    .setCopyPosition(copy.position())
+                    .build());
+        }
+    }
+
     void commit(ModelConsumer client, long offset) {
         Connection connection = connection(client);
-        ClassicAction action = client.isPush() ? ClassicAction.CLASSIC_ADVANCE : ClassicAction.CLASSIC_SEEK;
+        ClassicAction action = client.isPush() || fault == Fault.SEEKS_ONLY_ADVANCE ? ClassicAction.CLASSIC_ADVANCE : ClassicAction.CLASSIC_SEEK;
         var commit = offsetRequest(
                         client, fault == Fault.COMMITS_OVERRIDE_RESETS ? ClassicAction.CLASSIC_OVERWRITE : action)
                 .setOffset(offset)
@@ -166,7 +184,7 @@ final class ModelGateway {
         if (connection.topicUid != queue.topicUid) {
             return move(client, pull, true);
         }
-        boolean given = connection.givenUid == queue.topicUid && connection.given == offset;
+        boolean given = connection.givenUid == queue.topicUid && (connection.given == offset || !client.isPush());
         if (client.isBroadcast()
                 && isRecreated()
                 && connection.recordedUid != queue.topicUid
@@ -183,7 +201,7 @@ final class ModelGateway {
             }
         }
         var fence = pull.describe(given || fault == Fault.OWN_OFFSETS_NOT_REPORTED, isRecreated(), isRecreated())
-                .setOrigin(pull.origin(given && !pull.continues()))
+                .setOrigin(pull.origin(given && !pull.continues() && !connection.served))
                 .setConnection(connection.address)
                 .setClientId(connection.client);
         filters(client).ifPresent(fence::setFilters);
@@ -258,6 +276,7 @@ final class ModelGateway {
         connection.topicUid = queue.topicUid;
         connection.next = response.next();
         connection.step = response.moved() ? Step.MOVED : Step.SERVED;
+        connection.served |= !response.moved() && !client.isPush();
         return response;
     }
 

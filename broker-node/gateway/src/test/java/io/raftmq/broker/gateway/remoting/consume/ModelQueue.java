@@ -9,6 +9,7 @@ import io.raftmq.broker.partition.decide.UnsearchedRange;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.group.SendBacks;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicPull;
@@ -19,6 +20,7 @@ import io.raftmq.client.wire.proto.ReadFence;
 import io.raftmq.client.wire.proto.ResetOffsetRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -126,13 +128,18 @@ final class ModelQueue {
         partition.leader.deferredOffsets().suspend(now());
         storeDueOffsets();
         partition.commitAll();
-        long before = call(ClassicQueueRequest.newBuilder()
+        long before = latestOffset();
+        changeLeader();
+        requireStored(before);
+    }
+
+    /** Includes an offset that is deferred. */
+    long latestOffset() {
+        return call(ClassicQueueRequest.newBuilder()
                         .setGroup(GROUP)
                         .setUnawaited(true)
                         .build())
                 .getOffset();
-        changeLeader();
-        requireStored(before);
     }
 
     private void requireStored(long offset) {
@@ -147,11 +154,16 @@ final class ModelQueue {
         changeLeader();
     }
 
-    /** Loses all entries after an index, as {@code raftmq recover} may. */
-    void recover(long lastKept) {
+    /** Loses all entries after an index, as {@code raftmq recover} may. The group returns to its lost retries, as with {@code LostRetries}. */
+    void recover(long lastKept, Predicate<SendBacks.Entry> isLost) {
         keepEntries(lastKept);
+        CommittedOffset stored = partition.machine.groups().committed(GROUP);
+        long firstLost = stored == null
+                ? Long.MAX_VALUE
+                : ClassicQueue.of(stored).marks().sendBacks().firstOffset(isLost).orElse(Long.MAX_VALUE);
+        Map<String, Long> rewind = firstLost < committed() ? Map.of(GROUP, firstLost) : Map.of();
         partition.term += PartitionJumps.TERMS;
-        partition.commit(PartitionJumps.entry(true), partition.term);
+        partition.commit(PartitionJumps.entry(true, true, rewind, 0), partition.term);
         changeLeader();
     }
 
