@@ -107,7 +107,7 @@ class DormantGroupTest {
         p.refused(
                 p.leader
                         .classic()
-                        .checkPull(ReadFence.newBuilder().setGroup("second").build(), 0, NOW),
+                        .beforeAttempt(ReadFence.newBuilder().setGroup("second").build(), 0, NOW),
                 ErrorCode.BUSY);
         assertThat(p.leader.takeWarnings()).singleElement().asString().contains("feature level");
     }

@@ -46,7 +46,7 @@ class TakeoverTest {
         long next = classic(ClassicAction.CLASSIC_QUERY, 0).offset();
         assertThat(p.leader
                         .classic()
-                        .checkPull(
+                        .beforeAttempt(
                                 ReadFence.newBuilder().setGroup(GROUP).build(), next, new ClassicDecider.Now(p.now, 0)))
                 .isNull();
         List<Long> got = new ArrayList<>();

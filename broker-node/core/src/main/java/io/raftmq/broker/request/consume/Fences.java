@@ -58,7 +58,7 @@ final class Fences {
     private static boolean failIfBroken(Call call, FetchRequest request, LeaderContext leader) {
         ReadFence fence = request.getFence();
         if (fence.hasClassic()) {
-            var refused = leader.leader().classic().checkPull(fence, request.getOffset(), leader.classicNow());
+            var refused = leader.leader().classic().beforeAttempt(fence, request.getOffset(), leader.classicNow());
             if (refused != null) {
                 leader.refuse(call, refused);
             }

@@ -93,25 +93,21 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
 
     private void start(Poll fetch, FetchRequest request, PartitionRuntime partition, LeaderContext leader) {
         ReadFence fence = request.getFence();
-        var classic = leader.leader().classic();
-        commitWithPull(fence, request.getOffset(), leader);
-        if (fence.hasClassic()
-                && classic.verifiesClients(leader.nowMs())
-                && leader.isRidOfDeleted(fence.getGroup(), partitions.image())) {
-            classic.verifyWithPull(
-                    fence, request.getOffset(), partitions.subscriptionVersion(fence.getGroup()), leader.classicNow());
-        }
-        if (fence.getClassic().hasFilters()) {
-            UnmatchedSearch.startIfDue(request, partition, leader, partitions.image());
-        }
         Poll poll = PausableFetch.of(fetch, request, flow);
-        ProposedEntry first = classic.isFirstPull(fence) && leader.isRidOfDeleted(fence.getGroup(), partitions.image())
-                ? classic.storeFirstPull(
-                        fence,
-                        request.getOffset(),
-                        partitions.subscriptionVersion(fence.getGroup()),
-                        leader.classicNow())
-                : null;
+        ProposedEntry first = null;
+        if (fence.hasClassic()) {
+            String group = fence.getGroup();
+            var arrival = leader.leader()
+                    .classic()
+                    .onArrival(
+                            fence,
+                            request.getOffset(),
+                            partitions.subscriptionVersion(group),
+                            () -> leader.isRidOfDeleted(group, partitions.image()),
+                            leader.classicNow());
+            UnmatchedSearch.start(arrival.searches(), request, partition, leader, partitions.image());
+            first = arrival.awaited();
+        }
         if (first == null) {
             leader.attemptOrPark(poll);
         } else {
@@ -126,20 +122,6 @@ final class FetchHandler implements ApiHandler<FetchRequest> {
         return group.isEmpty() || Callers.mayBe(call, partitions.image(), group)
                 ? request
                 : request.toBuilder().clearMetricsGroup().build();
-    }
-
-    private void commitWithPull(ReadFence fence, long offset, LeaderContext leader) {
-        if (fence.getClassic().getCommitOffset() > 0
-                || fence.getClassic().getFromStart()
-                || fence.getClassic().getOwnOffset()
-                || fence.getClassic().hasFilters()) {
-            long version = partitions.subscriptionVersion(fence.getGroup());
-            if (leader.isRidOfDeleted(fence.getGroup(), partitions.image())) {
-                var now = leader.classicNow();
-                leader.leader().classic().startWithPull(fence, offset, version, now);
-                leader.leader().classic().commitWithPull(fence, version, now);
-            }
-        }
     }
 
     /** One fetch, until it is answered. */

@@ -40,10 +40,9 @@ final class UnmatchedSearch {
     }
 
     /** A filter that this node's metadata does not have yet is left to a later pull. */
-    static void startIfDue(FetchRequest fetch, PartitionRuntime partition, LeaderContext leader, MetadataImage image) {
+    static void start(List<UnsearchedRange> ranges, FetchRequest fetch, PartitionRuntime partition, LeaderContext leader, MetadataImage image) {
         ReadFence pull = fetch.getFence();
-        for (UnsearchedRange range :
-                leader.leader().classic().splits().dueSearches(pull, fetch.getOffset(), leader.classicNow())) {
+        for (UnsearchedRange range : ranges) {
             String topic = image.topic(fetch.getTopicUid()).map(Topic::name).orElse("");
             image.group(pull.getGroup())
                     .flatMap(group -> SubscribedFilters.effective(

@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.decide.FormerOwners.Client;
 import io.raftmq.broker.partition.decide.OffsetReads.Committer;
+import io.raftmq.broker.partition.decide.OffsetRules.Verdict;
 import io.raftmq.broker.partition.model.group.ClassicMarks;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -15,8 +16,10 @@ import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ReadFence;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The offsets and {@linkplain QueueLocks queue locks} of classic groups. */
@@ -24,7 +27,6 @@ public final class ClassicDecider {
     /** Clients renew every 20 s, and stop consuming 30 s after the last renewal. */
     public static final long LOCK_MS = 60_000;
 
-    private static final int MAX_BROADCASTERS = 1_000;
     private static final int MAX_PULLED = 256;
 
     private final Pipeline pipeline;
@@ -41,6 +43,7 @@ public final class ClassicDecider {
     private final FormerOwners formerOwners;
     private final FirstPulls firstPulls;
     private final PassedOffsets passed;
+    private final OffsetRules rules;
 
     private final StaleCommits stale = new StaleCommits();
 
@@ -52,6 +55,14 @@ public final class ClassicDecider {
      * @param leadingMs time since this leader took over, by the monotonic clock
      */
     public record Now(long groupMs, long leadingMs) {}
+
+    /**
+     * What the caller must do for a pull that has arrived.
+     *
+     * @param searches to start; the pull does not wait for them
+     * @param awaited the entry that must settle before the pull's first attempt, if any
+     */
+    public record Arrival(List<UnsearchedRange> searches, @Nullable ProposedEntry awaited) {}
 
     ClassicDecider(
             Pipeline pipeline,
@@ -69,9 +80,10 @@ public final class ClassicDecider {
         this.lost = new LostPositions(applied);
         this.queues = new ClassicQueues(pipeline, applied, opener, reads, takeover, deferred);
         this.locks = new QueueLocks(pipeline, applied);
-        this.splits = new SplitGroups(pipeline, applied, queues, locks);
         this.formerOwners = new FormerOwners(pipeline, applied);
         this.firstPulls = new FirstPulls(pipeline, applied, reads, lost);
+        this.rules = new OffsetRules(pipeline, applied, stale, lost, firstPulls, formerOwners);
+        this.splits = new SplitGroups(pipeline, applied, queues, locks, rules);
         this.passed = new PassedOffsets(pipeline.limits().maxGroups());
     }
 
@@ -110,13 +122,16 @@ public final class ClassicDecider {
         }
         noteReader(request, queue, now);
         FilterPositions split = request.hasFilters() ? splits.positions(name, request.getFilters(), queue) : null;
-        if (request.getMovedFrom() > 0 && pipeline.keepsLedgers()) { // marks came with the same feature level
+        if (rules.reportsMove(request)) {
             stale.moved(name, request.getFilters().getOwn(), request.getConnection());
             queue = queue.with(
                     queue.marks().withMovedFrom(Math.max(queue.marks().movedFrom(), request.getMovedFrom())));
             queues.store(name, queue, version, now);
-        } else if (isInDoubt(request, queue)) {
-            if (stale.ignores(request, queue)) {
+        } else if (StaleCommits.isInDoubt(request, queue)) {
+            stale.committed(request, queue);
+            OffsetClaim claim =
+                    split == null ? OffsetClaim.ofWholeCommit(request, false) : OffsetClaim.ofFilterCommit(request);
+            if (rules.verdict(claim, queue, split, now.groupMs()) == Verdict.BEFORE_MOVE) {
                 return pipeline.afterAll(split == null ? queue : split.view(queue, request.getFilters(), false));
             }
             if ((split == null && !FormerOwners.hasOtherFollowers(Client.of(request), queue, now.groupMs()))
@@ -199,34 +214,26 @@ public final class ClassicDecider {
         return locks.live(group, ClassicQueue.of(committed), now.leadingMs()).holder();
     }
 
-    private static boolean isInDoubt(ClassicQueueRequest request, ClassicQueue queue) {
-        return queue.marks().movedFrom() > 0
-                && request.getAction() == ClassicAction.CLASSIC_SEEK
-                && !request.getOnlyIfHolder();
-    }
-
     /** Whether an ignored commit is right if the application has polled what its client fetched. */
     public boolean isDoubted(ClassicQueueRequest request, ClassicQueue outcome) {
-        return isInDoubt(request, outcome)
+        return StaleCommits.isInDoubt(request, outcome)
                 && !outcome.resetPending()
                 && request.getOffset() > outcome.offset()
                 && stale.isFetched(request);
     }
 
-    /** A broadcasting client that has never read this queue must begin at its start. Where the list is incomplete, all are believed. */
+    /** A broadcasting client that has never read this queue must begin at its start. */
     private Decision<ClassicQueue> resume(ClassicQueueRequest request, long version, Now now) {
         String name = request.getGroup();
         ClassicQueue queue = queues.find(name);
-        ClassicMarks marks = queue.marks().withBroadcaster(request.getClientId());
-        boolean complete = pipeline.keepsLedgers()
-                && marks.broadcasters().size() <= MAX_BROADCASTERS
-                && marks.fit()
-                && !queues.isOfOtherKind(name);
-        if (complete && !marks.equals(queue.marks())) {
-            long start = pipeline.view().head.logStart();
-            if (request.getOffset() > start) {
-                return pipeline.afterAll(queue.resetTo(start));
-            }
+        Verdict verdict = queues.isOfOtherKind(name)
+                ? Verdict.VALID
+                : rules.verdict(OffsetClaim.ofResume(request), queue, null, now.groupMs());
+        if (verdict == Verdict.OF_DELETED_TOPIC) {
+            return pipeline.afterAll(queue.resetTo(pipeline.view().head.logStart()));
+        }
+        if (verdict == Verdict.NEW_READER) {
+            ClassicMarks marks = queue.marks().withBroadcaster(request.getClientId());
             Decision<ClassicQueue> stored = queues.store(name, queue.with(marks), version, now);
             if (stored instanceof Decision.Refused) {
                 return stored;
@@ -251,41 +258,39 @@ public final class ClassicDecider {
         if (queues.isOutOfRange(request)) {
             return queues.outOfRange(request);
         }
-        String rival = QueueLocks.rival(queue, request.getClientId(), QueueLocks.WHOLE_QUEUE);
-        if (!rival.isEmpty()) {
-            return fenced(name, rival);
-        }
-        boolean push = request.getAction() == ClassicAction.CLASSIC_ADVANCE;
-        // A commit on a VIP port names no client, so it counts as far as any has pulled.
-        if (request.getAction() != ClassicAction.CLASSIC_OVERWRITE
-                && !queue.resetPending()
-                && (lost.mayBeLost(request.getClientId(), request.getOffset(), push, queue, now.groupMs())
-                        || (push
-                                && firstPulls.mustRepeat(
-                                        request.getClientId(), request.getOffset(), queue, now.groupMs())))
-                && !(request.getVipPort() && request.getOffset() <= pulledOffset(name))) {
-            return LostPositions.refusal(request.getOffset());
-        }
-        FilterPositions split = splits.remove(name);
+        // A commit on a VIP port names no client, so after a recovery it counts as far as any has pulled.
+        boolean reached =
+                request.getVipPort() && lost.arePossible(now.groupMs()) && request.getOffset() <= pulledOffset(name);
+        OffsetClaim claim = OffsetClaim.ofWholeCommit(request, reached);
         long offset = Math.max(request.getOffset(), start);
-        if (request.getAction() == ClassicAction.CLASSIC_OVERWRITE) {
-            pulled.remove(name);
-            return queues.store(name, queue.at(offset), Committer.TOOL, version, now);
-        }
+        Verdict verdict = rules.verdict(claim, queue, splits.find(name), now.groupMs());
+        return switch (verdict) {
+            case BEFORE_MOVE -> pipeline.afterAll(queue);
+            case LOCKED_OUT -> fenced(name, OffsetRules.rival(claim, queue));
+            case POSSIBLY_LOST -> LostPositions.refusal(request.getOffset());
+            case OF_OTHER_FILTER -> storeCommit(request, queue.resetTo(queue.offset()), offset, version, now);
+            case OF_FORMER_OWNER -> storeCommit(request, formerOwners.atCommit(request, queue, now.groupMs()), Math.max(queue.offset(), start), version, now);
+            case BEFORE_RESET, NEW_READER, VALID ->
+                claim.kind() == OffsetClaim.Kind.OVERWRITE
+                        ? overwrite(name, queue.at(offset), version, now)
+                        : storeCommit(request, formerOwners.atCommit(request, queue, now.groupMs()), offset, version, now);
+            case OF_DELETED_TOPIC -> throw new IllegalStateException(verdict + " for a commit");
+        };
+    }
+
+    private Decision<ClassicQueue> overwrite(String name, ClassicQueue next, long version, Now now) {
+        splits.remove(name);
+        pulled.remove(name);
+        return queues.store(name, next, Committer.TOOL, version, now);
+    }
+
+    /** A commit for the whole queue ends a split. The offset stays while a reset is pending, and a push consumer cannot lower it. */
+    private Decision<ClassicQueue> storeCommit(
+            ClassicQueueRequest request, ClassicQueue queue, long offset, long version, Now now) {
+        String name = request.getGroup();
+        boolean push = request.getAction() == ClassicAction.CLASSIC_ADVANCE;
+        splits.remove(name);
         ClassicQueue next = queue.with(queue.marks().withSplit(false));
-        if (queue.marks().split()
-                && queue.offset() != CommittedOffset.NONE
-                && (split == null || !split.isSoleReader(request.getClientId()))) {
-            // The split is over, and the client may have come this far with another filter.
-            next = next.resetTo(queue.offset());
-        } else if (queue.marks().split()) {
-            next = formerOwners.fenceAllBut(request, next, now.groupMs());
-        } else if (!queue.resetPending()) {
-            next = formerOwners.refresh(next, request.getRecreated(), now.groupMs());
-        }
-        if (FormerOwners.isStale(request, next, now.groupMs())) {
-            offset = Math.max(queue.offset(), start);
-        }
         boolean ignored = next.resetPending() || (push && offset < queue.offset());
         next = ignored ? next : lost.expire(next.at(offset), now.groupMs());
         if (!push && !ignored && reads.passesUnfetched(name, offset)) {
@@ -321,14 +326,35 @@ public final class ClassicDecider {
     }
 
     /**
+     * Stores what a pull carries: its group's start, its commit, and that its client's position is valid. Once for each pull.
+     *
+     * @param ridOfDeleted removes the state of a deleted group of that name, and says whether that is done; nothing is stored until then
+     */
+    public Arrival onArrival(ReadFence fence, long offset, long version, BooleanSupplier ridOfDeleted, Now now) {
+        ClassicPull pull = fence.getClassic();
+        if ((pull.getCommitOffset() > 0 || pull.getFromStart() || pull.getOwnOffset() || pull.hasFilters())
+                && ridOfDeleted.getAsBoolean()) {
+            startWithPull(fence, offset, version, now);
+            commitWithPull(fence, version, now);
+        }
+        if (lost.arePossible(now.groupMs()) && ridOfDeleted.getAsBoolean()) {
+            verifyWithPull(fence, offset, version, now);
+        }
+        List<UnsearchedRange> searches = splits.dueSearches(fence, offset, now);
+        boolean first = isFirstPull(fence) && ridOfDeleted.getAsBoolean();
+        return new Arrival(searches, first ? storeFirstPull(fence, offset, version, now) : null);
+    }
+
+    /**
      * Why a pull may not be served, or null. It is checked again whenever a parked pull is tried. A pull from the offset of a pending
      * reset ends that reset. Nothing waits for what this appends: if it is lost, messages are only delivered again.
      */
-    public Decision.@Nullable Refused<ClassicQueue> checkPull(ReadFence fence, long offset, Now now) {
+    public Decision.@Nullable Refused<ClassicQueue> beforeAttempt(ReadFence fence, long offset, Now now) {
         String name = fence.getGroup();
-        if (fence.getClassic().getBroadcast()) {
+        ClassicPull pull = fence.getClassic();
+        if (pull.getBroadcast()) {
             return lost.arePossible(now.groupMs())
-                    ? lost.check(fence.getClassic(), offset, queues.findForPull(name), now.groupMs())
+                    ? checkOffset(name, OffsetClaim.ofPull(pull, offset, false), queues.findForPull(name), null, now)
                     : null;
         }
         if (opener.isFull() && opener.find(name) == null) {
@@ -340,14 +366,14 @@ public final class ClassicDecider {
         }
         Decision.Refused<ClassicQueue> busy = pipeline.refused();
         ClassicQueue queue = locks.live(name, queues.findForPull(name), now.leadingMs());
-        ClassicPull pull = fence.getClassic();
         boolean split = pull.hasFilters()
                 && (pull.getFilters().getSplit() || queue.marks().split());
         if (split && busy != null) {
             return busy;
         }
+        FilterPositions positions = split ? splits.positions(name, pull.getFilters(), queue) : null;
         Decision.Refused<ClassicQueue> refused =
-                split ? checkSplitPull(name, pull, offset, queue, now) : checkWholePull(name, pull, offset, queue, now);
+                checkOffset(name, OffsetClaim.ofPull(pull, offset, split), queue, positions, now);
         if (refused == null
                 && offset <= applied.head.endOffset()
                 && pulled.put(name, offset) == null
@@ -386,51 +412,54 @@ public final class ClassicDecider {
         return !pulled.containsKey(group) || queues.applied(group).resetPending() ? 0 : pulled.get(group);
     }
 
-    private Decision.@Nullable Refused<ClassicQueue> checkWholePull(
-            String name, ClassicPull pull, long offset, ClassicQueue queue, Now now) {
+    private Decision.@Nullable Refused<ClassicQueue> checkOffset(
+            String name, OffsetClaim claim, ClassicQueue queue, @Nullable FilterPositions split, Now now) {
+        ClassicPull pull = claim.pull();
+        Verdict verdict = rules.verdict(claim, queue, split, now.groupMs());
         Decision.Refused<ClassicQueue> busy = pipeline.refused();
-        String rival = QueueLocks.rival(queue, pull.getClientId(), QueueLocks.WHOLE_QUEUE);
-        if (!rival.isEmpty()) {
-            return fenced(name, rival);
-        }
-        if (!queue.resetPending()) {
-            boolean unstarted = pull.getFromStart() && queue.offset() == CommittedOffset.NONE;
-            Decision.Refused<ClassicQueue> refused =
-                    unstarted && busy != null ? busy : lost.check(pull, offset, queue, now.groupMs());
-            return refused != null ? refused : checkFormerOwner(name, pull, offset, queue, now);
-        }
-        if (busy != null) {
+        if (busy != null && claim.kind() == OffsetClaim.Kind.PULL && needsPipeline(verdict, pull, queue)) {
             return busy;
         }
-        if (offset != Math.max(queue.offset(), applied.head.logStart()) || pull.getPrefetched()) {
-            return wasReset(name);
-        }
-        queues.store(
-                name,
-                follow(name, pull, formerOwners.refresh(queue, pull.getRecreated(), now.groupMs()), now)
-                        .resetSeen(),
-                0,
-                now);
-        return null;
+        return switch (verdict) {
+            case LOCKED_OUT -> fenced(name, OffsetRules.rival(claim, queue));
+            case POSSIBLY_LOST -> LostPositions.refusal(pull, claim.offset());
+            case OF_OTHER_FILTER, BEFORE_RESET -> split == null ? wasReset(name) : filterIsElsewhere(name);
+            // A client without an id may be a follower that has reconnected. It may read, but not yet commit.
+            case OF_FORMER_OWNER -> pull.getClientId().isEmpty() ? null : wasReset(name);
+            case NEW_READER -> {
+                admit(name, claim, queue, split, now);
+                yield null;
+            }
+            case VALID -> {
+                if (split != null && claim.kind() == OffsetClaim.Kind.FILTER_PULL) {
+                    split.pulled(pull, claim.offset(), now.leadingMs());
+                }
+                yield null;
+            }
+            case BEFORE_MOVE, OF_DELETED_TOPIC -> throw new IllegalStateException(verdict + " for a pull");
+        };
     }
 
-    private Decision.@Nullable Refused<ClassicQueue> checkFormerOwner(
-            String name, ClassicPull pull, long offset, ClassicQueue stored, Now now) {
-        ClassicQueue queue = formerOwners.refresh(stored, pull.getRecreated(), now.groupMs());
-        if (!FormerOwners.isUnlisted(Client.of(pull), queue)) {
-            return null;
+    /** Whether the pull must store something, or its verdict depends on entries that are not applied yet. */
+    private static boolean needsPipeline(Verdict verdict, ClassicPull pull, ClassicQueue queue) {
+        if (verdict == Verdict.VALID || verdict == Verdict.POSSIBLY_LOST) {
+            return pull.getFromStart() && queue.offset() == CommittedOffset.NONE;
         }
-        if (pipeline.refused() != null) {
-            return pipeline.refused();
+        return verdict != Verdict.LOCKED_OUT;
+    }
+
+    /** Lists the client as a follower, and in a split as a reader of its filter. That ends a pending reset. */
+    private void admit(String name, OffsetClaim claim, ClassicQueue queue, @Nullable FilterPositions split, Now now) {
+        if (split == null && opener.find(name) == null) {
+            return;
         }
-        if (formerOwners.isStale(pull, offset, queue, now.groupMs())) {
-            // A client without an id may be a follower that has reconnected. It may read, but not yet commit.
-            return pull.getClientId().isEmpty() ? null : wasReset(name);
+        ClassicPull pull = claim.pull();
+        ClassicQueue next = follow(name, pull, formerOwners.refresh(queue, pull.getRecreated(), now.groupMs()), now)
+                .resetSeen();
+        queues.store(name, split == null ? next : next.with(next.marks().withSplit(true)), 0, now);
+        if (split != null) {
+            split.admit(pull.getClientId(), pull.getFilters().getOwn(), claim.offset());
         }
-        if (opener.find(name) != null) {
-            queues.store(name, follow(name, pull, queue, now), 0, now);
-        }
-        return null;
     }
 
     /** A lite pull consumer that has kept the queue may still commit any position that it had before the reset. */
@@ -444,36 +473,10 @@ public final class ClassicDecider {
         return FormerOwners.admit(Client.of(pull), queue);
     }
 
-    /** A client begins at its filter's position. One whose filter is not known yet may read, but its commits do not count. */
-    private Decision.@Nullable Refused<ClassicQueue> checkSplitPull(
-            String name, ClassicPull pull, long offset, ClassicQueue queue, Now now) {
-        FilterPositions split = splits.positions(name, pull.getFilters(), queue);
-        long own = pull.getFilters().getOwn();
-        if (split == null || own == 0) {
-            return lost.check(pull, offset, queue, now.groupMs());
-        }
-        String rival = QueueLocks.rival(queue, pull.getClientId(), QueueLocks.filterOf(pull.getFilters()));
-        if (!rival.isEmpty()) {
-            return fenced(name, rival);
-        }
-        if (split.isReader(pull.getClientId(), own)) {
-            split.pulled(pull, offset, now.leadingMs());
-            return null;
-        }
-        if (!split.isAt(own, offset, applied.head.logStart()) || (queue.resetPending() && pull.getPrefetched())) {
-            return new Decision.Refused<>(
-                    ErrorCode.POSITION_RESET, "this filter of group " + name + " is at another offset", 0);
-        }
-        ClassicQueue next = follow(name, pull, formerOwners.refresh(queue, pull.getRecreated(), now.groupMs()), now);
-        queues.store(name, next.resetSeen().with(next.marks().withSplit(true)), 0, now);
-        split.admit(pull.getClientId(), own, offset);
-        return null;
-    }
-
     /** Gives a group that must read this queue from its start an offset there, as a pending reset if the pull asks for another. In a split topic the first pull sets the start for all filters. */
-    public void startWithPull(ReadFence fence, long offset, long version, Now now) {
+    private void startWithPull(ReadFence fence, long offset, long version, Now now) {
         boolean fromStart = fence.getClassic().getFromStart();
-        boolean split = fence.getClassic().getFilters().getSplit() || splits.contains(fence.getGroup());
+        boolean split = fence.getClassic().getFilters().getSplit() || splits.find(fence.getGroup()) != null;
         if (fence.getClassic().getBroadcast()
                 || pipeline.refused() != null
                 || !(fromStart || split || mustRepeat(fence, offset, now))) {
@@ -503,8 +506,8 @@ public final class ClassicDecider {
     }
 
     /** Whether the pull needs {@link #storeFirstPull}: it is the first of its group, or the first in a split. */
-    public boolean isFirstPull(ReadFence fence) {
-        if (!fence.hasClassic() || fence.getClassic().getBroadcast()) {
+    private boolean isFirstPull(ReadFence fence) {
+        if (fence.getClassic().getBroadcast()) {
             return false;
         }
         ClassicQueue queue = queues.applied(fence.getGroup());
@@ -512,7 +515,7 @@ public final class ClassicDecider {
     }
 
     /** Stores what a new leader must know of a first pull. Returns the entry that the pull must wait for, if any. */
-    public @Nullable ProposedEntry storeFirstPull(ReadFence fence, long offset, long version, Now now) {
+    private @Nullable ProposedEntry storeFirstPull(ReadFence fence, long offset, long version, Now now) {
         String name = fence.getGroup();
         ClassicPull pull = fence.getClassic();
         if (mayBeNative(pull.getClientId(), version) || pipeline.refused() != null || queues.isOfOtherKind(name)) {
@@ -538,13 +541,8 @@ public final class ClassicDecider {
         lost.expectIfNew(pipeline, groupMs);
     }
 
-    /** Whether pulls need {@link #verifyWithPull}. */
-    public boolean verifiesClients(long groupMs) {
-        return lost.arePossible(groupMs);
-    }
-
     /** Records that a client's position is not from before a recovery. */
-    public void verifyWithPull(ReadFence fence, long offset, long version, Now now) {
+    private void verifyWithPull(ReadFence fence, long offset, long version, Now now) {
         String name = fence.getGroup();
         String client = fence.getClassic().getClientId();
         if (client.isEmpty() || pipeline.refused() != null || queues.isOfOtherKind(name)) {
@@ -552,7 +550,7 @@ public final class ClassicDecider {
         }
         ClassicQueue queue = locks.live(name, queues.find(name), now.leadingMs());
         if (lost.isUnverified(client, queue, now.groupMs())
-                && lost.check(fence.getClassic(), offset, queue, now.groupMs()) == null) {
+                && !lost.mayBeLost(fence.getClassic(), offset, queue, now.groupMs())) {
             queues.store(name, queue.with(lost.verify(client, queue.marks())), version, now);
         }
     }
@@ -563,7 +561,7 @@ public final class ClassicDecider {
     }
 
     /** Commits the offset that a pull carries. One that cannot be deferred is ignored for a second after the last commit. */
-    public void commitWithPull(ReadFence fence, long version, Now now) {
+    private void commitWithPull(ReadFence fence, long version, Now now) {
         ClassicPull pull = fence.getClassic();
         if (pull.getCommitOffset() <= 0 || pull.getBroadcast() || pipeline.refused() != null) {
             return;
@@ -589,6 +587,11 @@ public final class ClassicDecider {
 
     private static Decision.Refused<ClassicQueue> wasReset(String name) {
         return new Decision.Refused<>(ErrorCode.POSITION_RESET, "the offset of group " + name + " was reset", 0);
+    }
+
+    private static Decision.Refused<ClassicQueue> filterIsElsewhere(String name) {
+        return new Decision.Refused<>(
+                ErrorCode.POSITION_RESET, "this filter of group " + name + " is at another offset", 0);
     }
 
     private static Decision.Refused<ClassicQueue> fenced(String name, String holder) {

@@ -115,7 +115,7 @@ final class FilterPositions {
         return due;
     }
 
-    /** See {@link ClassicDecider#passUnmatched}. */
+    /** See {@link SplitGroups#passUnmatched}. */
     boolean passUnmatched(UnsearchedRange range, long next, boolean matched) {
         if (of(range.filter()) != range.from()) {
             return false; // a commit, a reset or another search came first

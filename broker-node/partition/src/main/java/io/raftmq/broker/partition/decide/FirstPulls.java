@@ -45,7 +45,7 @@ final class FirstPulls {
     /** The pull need not be the group's first: messages before it may be unfinished, or have replaced those that a recovery lost. */
     long start(String group, ClassicPull pull, long offset, ClassicQueue queue, long nowMs) {
         long start = pipeline.view().head.logStart();
-        long first = lost.check(pull, offset, queue, nowMs) == null ? offset : lost.firstDoubtful();
+        long first = lost.mayBeLost(pull, offset, queue, nowMs) ? lost.firstDoubtful() : offset;
         if (pull.getCommitOffset() > 0) {
             first = Math.min(first, pull.getCommitOffset());
         }

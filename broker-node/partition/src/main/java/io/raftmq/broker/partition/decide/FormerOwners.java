@@ -65,9 +65,12 @@ final class FormerOwners {
         return over ? queue.with(queue.marks().withFollowers(null)) : queue;
     }
 
-    /** From now on only the sender's position is known to be valid. */
-    ClassicQueue fenceAllBut(ClassicQueueRequest commit, ClassicQueue queue, long nowMs) {
-        return begin(queue, List.of(Client.of(commit).hash()), commit.getRecreated(), nowMs);
+    /** The list by which a commit for the whole queue is judged. If it ends a split, only its sender's position can be valid. */
+    ClassicQueue atCommit(ClassicQueueRequest commit, ClassicQueue queue, long nowMs) {
+        if (queue.marks().split()) {
+            return begin(queue, List.of(Client.of(commit).hash()), commit.getRecreated(), nowMs);
+        }
+        return queue.resetPending() ? queue : refresh(queue, commit.getRecreated(), nowMs);
     }
 
     private ClassicQueue begin(ClassicQueue queue, List<Integer> clients, boolean recreated, long nowMs) {

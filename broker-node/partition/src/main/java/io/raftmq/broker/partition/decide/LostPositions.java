@@ -9,7 +9,6 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.ClassicPull;
 import java.util.HashSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * RocketMQ's clients do not notice a recovery, and may come with a position in the history that it lost. A position beyond both the
@@ -58,13 +57,13 @@ final class LostPositions {
         return Math.max(applied.head.reuse().firstOffset(), applied.head.logStart());
     }
 
-    /** Why the pull may not be served, or null. */
-    Decision.@Nullable Refused<ClassicQueue> check(ClassicPull pull, long offset, ClassicQueue queue, long nowMs) {
+    boolean mayBeLost(ClassicPull pull, long offset, ClassicQueue queue, long nowMs) {
         boolean push = pull.getCommitOffset() > 0 && !pull.getBroadcast();
-        if (!pull.getOwnOffset()
-                || !mayBeLost(pull.getClientId(), offset, push, pull.getBroadcast() ? queue.at(0) : queue, nowMs)) {
-            return null;
-        }
+        return pull.getOwnOffset()
+                && mayBeLost(pull.getClientId(), offset, push, pull.getBroadcast() ? queue.at(0) : queue, nowMs);
+    }
+
+    static Decision.Refused<ClassicQueue> refusal(ClassicPull pull, long offset) {
         return pull.getClientId().isEmpty()
                 ? new Decision.Refused<>(
                         ErrorCode.BUSY,

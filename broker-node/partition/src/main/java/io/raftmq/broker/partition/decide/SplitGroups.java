@@ -1,6 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.decide.ClassicDecider.Now;
+import io.raftmq.broker.partition.decide.OffsetRules.Verdict;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.state.PartitionState;
@@ -19,13 +20,15 @@ public final class SplitGroups {
     private final PartitionState applied;
     private final ClassicQueues queues;
     private final QueueLocks locks;
+    private final OffsetRules rules;
     private final Map<String, FilterPositions> splits = new HashMap<>();
 
-    SplitGroups(Pipeline pipeline, PartitionState applied, ClassicQueues queues, QueueLocks locks) {
+    SplitGroups(Pipeline pipeline, PartitionState applied, ClassicQueues queues, QueueLocks locks, OffsetRules rules) {
         this.pipeline = pipeline;
         this.applied = applied;
         this.queues = queues;
         this.locks = locks;
+        this.rules = rules;
     }
 
     /** Null unless the group is split, or the filters split it. */
@@ -73,8 +76,7 @@ public final class SplitGroups {
                 long offset = Math.max(request.getOffset(), start);
                 if (queue.offset() != CommittedOffset.NONE && queue.offset() < start && !reader) {
                     next = next.at(start);
-                } else if (reader
-                        && QueueLocks.rival(next, client, lock).isEmpty()
+                } else if (rules.verdict(OffsetClaim.ofFilterCommit(request), next, split, now.groupMs()) == Verdict.VALID
                         && (!request.getOnlyIfHolder()
                                 || QueueLocks.holder(next, lock).equals(client))
                         && (request.getAction() == ClassicAction.CLASSIC_SEEK
@@ -102,17 +104,17 @@ public final class SplitGroups {
         return Math.max(0, split == null ? queue.offset() : split.of(filter));
     }
 
-    boolean contains(String group) {
-        return splits.containsKey(group);
+    @Nullable
+    FilterPositions find(String group) {
+        return splits.get(group);
     }
 
-    @Nullable
-    FilterPositions remove(String group) {
-        return splits.remove(group);
+    void remove(String group) {
+        splits.remove(group);
     }
 
     /** What to search for matches after a pull beside canaries. */
-    public List<UnsearchedRange> dueSearches(ReadFence fence, long offset, Now now) {
+    List<UnsearchedRange> dueSearches(ReadFence fence, long offset, Now now) {
         ClassicFilters filters = fence.getClassic().getFilters();
         FilterPositions split = filters.getDeclared() == 0 ? null : runningSplit(fence.getGroup());
         return split != null

@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.ResetFollowers;
+import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import java.util.HashMap;
@@ -24,12 +25,22 @@ final class StaleCommits {
     /** @param client empty for any client */
     private record Reader(String group, long filter, String client) {}
 
-    private record Sender(String group, long filter, String connection) {}
+    private record Sender(String group, long filter, String connection) {
+        static Sender of(ClassicQueueRequest request) {
+            return new Sender(request.getGroup(), request.getFilters().getOwn(), request.getConnection());
+        }
+    }
 
     private static final class History {
         boolean current;
         long last = -1;
         int values;
+    }
+
+    static boolean isInDoubt(ClassicQueueRequest request, ClassicQueue queue) {
+        return queue.marks().movedFrom() > 0
+                && request.getAction() == ClassicAction.CLASSIC_SEEK
+                && !request.getOnlyIfHolder();
     }
 
     void moved(String group, long filter, String connection) {
@@ -40,7 +51,7 @@ final class StaleCommits {
 
     /** A consumer that begins by asking for the offset has no old one. */
     void queried(ClassicQueueRequest query) {
-        history(query, true);
+        history(Sender.of(query), true);
     }
 
     void pulled(String group, ClassicPull pull, long offset) {
@@ -59,8 +70,8 @@ final class StaleCommits {
     }
 
     /** Old commits never fall, never pass the old position, and stop changing once the client has new messages. */
-    boolean ignores(ClassicQueueRequest commit, ClassicQueue queue) {
-        History history = history(commit, false);
+    void committed(ClassicQueueRequest commit, ClassicQueue queue) {
+        History history = history(Sender.of(commit), false);
         long offset = commit.getOffset();
         if (offset != history.last && offset > queue.offset() && isFetched(commit)) {
             history.values++;
@@ -69,12 +80,12 @@ final class StaleCommits {
         boolean fell = offset < history.last && queue.marks().movedFrom() != ResetFollowers.UNBOUNDED;
         history.current |= fell || offset > queue.marks().movedFrom() || history.values > MAX_OLD_VALUES;
         history.last = offset;
-        return !history.current;
     }
 
-    private History history(ClassicQueueRequest request, boolean currentIfNew) {
-        return history(
-                new Sender(request.getGroup(), request.getFilters().getOwn(), request.getConnection()), currentIfNew);
+    /** Whether the sender's commits are evidently from after the move. */
+    boolean isCurrent(ClassicQueueRequest commit) {
+        History history = histories.get(Sender.of(commit));
+        return history != null && history.current;
     }
 
     private History history(Sender sender, boolean currentIfNew) {

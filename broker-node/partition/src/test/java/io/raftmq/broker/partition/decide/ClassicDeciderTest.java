@@ -66,8 +66,8 @@ class ClassicDeciderTest {
                         .setCommitOffset(commitOffset)
                         .setOrigin(commitOffset > 0 ? ClassicOrigin.CLASSIC_KEPT : ClassicOrigin.CLASSIC_CHOSEN))
                 .build();
-        p.leader.classic().commitWithPull(fence, 1, now());
-        var refused = p.leader.classic().checkPull(fence, offset, now());
+        p.leader.classic().onArrival(fence, offset, 1, () -> true, now());
+        var refused = p.leader.classic().beforeAttempt(fence, offset, now());
         p.commitAll();
         return refused == null ? null : refused.code();
     }
@@ -108,8 +108,8 @@ class ClassicDeciderTest {
                 .setGroup("g")
                 .setClassic(ClassicPull.newBuilder().setClientId(client).setFilters(filter(filter)))
                 .build();
-        p.leader.classic().startWithPull(fence, offset, 1, now());
-        var refused = p.leader.classic().checkPull(fence, offset, now());
+        p.leader.classic().onArrival(fence, offset, 1, () -> true, now());
+        var refused = p.leader.classic().beforeAttempt(fence, offset, now());
         p.commitAll();
         return refused == null;
     }
@@ -144,21 +144,21 @@ class ClassicDeciderTest {
         assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(7);
     }
 
-    private static ReadFence continuing() {
-        return ReadFence.newBuilder()
+    private boolean awaitsFirstPull(long offset) {
+        ReadFence continuing = ReadFence.newBuilder()
                 .setGroup("g")
                 .setClassic(ClassicPull.newBuilder().setOrigin(ClassicOrigin.CLASSIC_KEPT))
                 .build();
+        return p.leader.classic().onArrival(continuing, offset, 1, () -> true, now()).awaited() != null;
     }
 
     @Test
     void aSplitStartsWhereTheGroupBeganUnderAFormerLeader() {
-        assertThat(p.leader.classic().isFirstPull(continuing())).isTrue();
-        p.leader.classic().storeFirstPull(continuing(), 4, 1, now());
+        assertThat(awaitsFirstPull(4)).isTrue();
         p.commitAll();
         failOver();
 
-        assertThat(p.leader.classic().isFirstPull(continuing())).isFalse();
+        assertThat(awaitsFirstPull(4)).isFalse();
         assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(-1);
         assertThat(mayPull("a", 1, 7)).isFalse();
         assertThat(mayPull("a", 1, 4)).isTrue();
@@ -477,7 +477,7 @@ class ClassicDeciderTest {
         lock("a");
         lead(30);
         lock("b");
-        assertThat(p.leader.classic().isFirstPull(continuing())).isFalse();
+        assertThat(awaitsFirstPull(0)).isFalse();
         reset(2);
         assertThat(pull("a", 2, 2)).isNull();
         assertThat(p.machine.groups().committed("g").metadata()).isEqualTo("current;a");

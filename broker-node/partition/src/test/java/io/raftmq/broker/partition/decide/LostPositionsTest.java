@@ -87,7 +87,7 @@ class LostPositionsTest {
     @Test
     void itReturnsOnlyToTheGroupsFirstPullIfThatSurvived() {
         var first = ReadFence.newBuilder().setGroup("g").setClassic(kept("a"));
-        p.leader.classic().storeFirstPull(first.build(), 4, 1, now());
+        p.leader.classic().onArrival(first.build(), 4, 1, () -> true, now());
         p.commitAll();
         recover();
         assertThat(pull(kept("a").setCommitOffset(9), 9)).isEqualTo(ErrorCode.POSITION_RESET);
@@ -181,10 +181,8 @@ class LostPositionsTest {
 
     private ErrorCode pull(ClassicPull.Builder pull, long offset) {
         ReadFence fence = ReadFence.newBuilder().setGroup("g").setClassic(pull).build();
-        p.leader.classic().startWithPull(fence, offset, 1, now());
-        p.leader.classic().commitWithPull(fence, 1, now());
-        p.leader.classic().verifyWithPull(fence, offset, 1, now());
-        var refused = p.leader.classic().checkPull(fence, offset, now());
+        p.leader.classic().onArrival(fence, offset, 1, () -> true, now());
+        var refused = p.leader.classic().beforeAttempt(fence, offset, now());
         p.commitAll();
         return refused == null ? null : refused.code();
     }

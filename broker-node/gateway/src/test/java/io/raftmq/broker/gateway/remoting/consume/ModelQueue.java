@@ -215,20 +215,14 @@ final class ModelQueue {
         ClassicDecider classic = partition.leader.classic();
         ReadFence fence =
                 ReadFence.newBuilder().setGroup(GROUP).setClassic(pull).build();
-        if (pull.getCommitOffset() > 0 || pull.getFromStart() || pull.getOwnOffset() || pull.hasFilters()) {
-            classic.startWithPull(fence, offset, 1, now());
-            classic.commitWithPull(fence, 1, now());
-        }
-        if (classic.verifiesClients(partition.now)) {
-            classic.verifyWithPull(fence, offset, 1, now());
-        }
-        for (UnsearchedRange range : classic.splits().dueSearches(fence, offset, now())) {
+        ClassicDecider.Arrival arrival = classic.onArrival(fence, offset, 1, () -> true, now());
+        for (UnsearchedRange range : arrival.searches()) {
             filters.apply(range.filter()).ifPresent(filter -> searches.add(() -> search(fence, range, filter)));
         }
-        if (classic.isFirstPull(fence) && classic.storeFirstPull(fence, offset, 1, now()) != null) {
+        if (arrival.awaited() != null) {
             partition.commitAll();
         }
-        Decision.Refused<ClassicQueue> refused = classic.checkPull(fence, offset, now());
+        Decision.Refused<ClassicQueue> refused = classic.beforeAttempt(fence, offset, now());
         if (refused != null) {
             return refused.code();
         }
