@@ -3,8 +3,8 @@ package io.raftmq.broker.partition;
 import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.MemberDecider;
+import io.raftmq.broker.partition.decide.Now;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.client.wire.ErrorCode;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class DormantGroupTest {
     private static final PartitionLimits ONE_GROUP =
             new PartitionLimits(1 << 20, 32 << 20, 4_096, 10, 86_400_000, 1, 100, 100);
-    private static final ClassicDecider.Now NOW = new ClassicDecider.Now(0, 0);
+    private static final Now NOW = new Now(0, 0);
 
     private TestPartition p = new TestPartition(ONE_GROUP);
 

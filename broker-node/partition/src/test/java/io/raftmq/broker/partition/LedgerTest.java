@@ -4,7 +4,7 @@ import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.broker.partition.decide.ClassicDecider;
+import io.raftmq.broker.partition.decide.Now;
 import io.raftmq.broker.partition.format.EntryBuilder;
 import io.raftmq.broker.partition.format.LaneRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;
@@ -253,7 +253,7 @@ class LedgerTest {
                                 .setOffset(offset)
                                 .build(),
                         0,
-                        new ClassicDecider.Now(p.now, 0)));
+                        new Now(p.now, 0)));
     }
 
     private void member(String member, long offset) {

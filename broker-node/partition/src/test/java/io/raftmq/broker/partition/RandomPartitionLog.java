@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Now;
 import io.raftmq.broker.partition.format.EntryBuilder;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.CheckedBatch;
@@ -391,7 +391,7 @@ final class RandomPartitionLog {
                 .setActionValue(random.nextInt(ClassicAction.CLASSIC_UNLOCK_VALUE + 1))
                 .setOffset(offset())
                 .build();
-        p.leader.classic().decide(request, 0, new ClassicDecider.Now(p.now, p.now));
+        p.leader.classic().decide(request, 0, new Now(p.now, p.now));
     }
 
     /** Group b also has classic consumers, and gets copies back from them. */
@@ -423,7 +423,7 @@ final class RandomPartitionLog {
                                         .setOffset(offset())
                                         .build(),
                                 Math.max(0, p.leader.subscriptionVersion("b")),
-                                new ClassicDecider.Now(p.now, p.now));
+                                new Now(p.now, p.now));
         }
     }
 

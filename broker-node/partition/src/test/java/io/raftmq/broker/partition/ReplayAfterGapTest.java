@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.raftmq.broker.partition.decide.ClassicDecider;
+import io.raftmq.broker.partition.decide.Now;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.RecordSamples;
 import io.raftmq.broker.partition.model.QueueEntry;
@@ -197,7 +197,7 @@ class ReplayAfterGapTest {
                 .setAction(ClassicAction.CLASSIC_OVERWRITE)
                 .setOffset(offset)
                 .build();
-        p.committed(p.leader.classic().decide(request, 0, new ClassicDecider.Now(p.now, 0)));
+        p.committed(p.leader.classic().decide(request, 0, new Now(p.now, 0)));
     }
 
     private void loseAnEntry() {

@@ -3,7 +3,7 @@ package io.raftmq.broker.partition;
 import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.decide.ClassicDecider;
+import io.raftmq.broker.partition.decide.Now;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
@@ -34,7 +34,7 @@ public final class TakeoverStateSamples {
                 .setAction(ClassicAction.CLASSIC_OVERWRITE)
                 .setOffset(2)
                 .build();
-        p.committed(p.leader.classic().decide(commit, 0, new ClassicDecider.Now(p.now, 0)));
+        p.committed(p.leader.classic().decide(commit, 0, new Now(p.now, 0)));
         AdoptRequest sentBack = AdoptRequest.newBuilder()
                 .setGroup(GROUP)
                 .setOffset(1)

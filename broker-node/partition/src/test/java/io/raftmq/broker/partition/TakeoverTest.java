@@ -3,7 +3,7 @@ package io.raftmq.broker.partition;
 import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.decide.ClassicDecider;
+import io.raftmq.broker.partition.decide.Now;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
@@ -38,7 +38,7 @@ class TakeoverTest {
                 .setAction(action)
                 .setOffset(offset)
                 .build();
-        return p.committed(p.leader.classic().decide(request, 0, new ClassicDecider.Now(p.now, 0)));
+        return p.committed(p.leader.classic().decide(request, 0, new Now(p.now, 0)));
     }
 
     /** Pulls as a classic consumer does after a rebalance, and commits. */
@@ -46,8 +46,7 @@ class TakeoverTest {
         long next = classic(ClassicAction.CLASSIC_QUERY, 0).offset();
         assertThat(p.leader
                         .classic()
-                        .beforeAttempt(
-                                ReadFence.newBuilder().setGroup(GROUP).build(), next, new ClassicDecider.Now(p.now, 0)))
+                        .beforeAttempt(ReadFence.newBuilder().setGroup(GROUP).build(), next, new Now(p.now, 0)))
                 .isNull();
         List<Long> got = new ArrayList<>();
         while (got.size() < most && next < p.machine.endOffset()) {

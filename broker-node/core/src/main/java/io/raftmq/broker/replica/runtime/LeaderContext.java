@@ -10,10 +10,10 @@ import io.raftmq.broker.metrics.PartitionCounters;
 import io.raftmq.broker.metrics.TimerCounters;
 import io.raftmq.broker.metrics.TransactionCounters;
 import io.raftmq.broker.partition.PartitionMachine;
-import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.DeferredOffsets;
 import io.raftmq.broker.partition.decide.FiredTimers;
+import io.raftmq.broker.partition.decide.Now;
 import io.raftmq.broker.partition.decide.Outcome;
 import io.raftmq.broker.partition.decide.PartitionLeader;
 import io.raftmq.broker.partition.decide.ProposedEntry;
@@ -164,8 +164,8 @@ public final class LeaderContext {
     }
 
     /** The clocks that classic groups are decided by. */
-    public ClassicDecider.Now classicNow() {
-        return new ClassicDecider.Now(
+    public Now classicNow() {
+        return new Now(
                 nowMs(), TimeUnit.NANOSECONDS.toMillis(services.monotonicNanos().getAsLong() - leadsSinceNanos));
     }
 

@@ -40,7 +40,12 @@ final class UnmatchedSearch {
     }
 
     /** A filter that this node's metadata does not have yet is left to a later pull. */
-    static void start(List<UnsearchedRange> ranges, FetchRequest fetch, PartitionRuntime partition, LeaderContext leader, MetadataImage image) {
+    static void start(
+            List<UnsearchedRange> ranges,
+            FetchRequest fetch,
+            PartitionRuntime partition,
+            LeaderContext leader,
+            MetadataImage image) {
         ReadFence pull = fetch.getFence();
         for (UnsearchedRange range : ranges) {
             String topic = image.topic(fetch.getTopicUid()).map(Topic::name).orElse("");

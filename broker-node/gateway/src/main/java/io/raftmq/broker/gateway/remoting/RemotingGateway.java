@@ -16,6 +16,7 @@ import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
 import io.raftmq.broker.gateway.remoting.codec.StoredMessageWriter;
 import io.raftmq.broker.gateway.remoting.consume.ConsumeHandlers;
 import io.raftmq.broker.gateway.remoting.consume.FastFailover;
+import io.raftmq.broker.gateway.remoting.consume.PopRequests;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.query.QueryHandlers;
 import io.raftmq.broker.gateway.remoting.route.RouteHandler;
@@ -118,7 +119,8 @@ public final class RemotingGateway implements Gateway {
         table.register(
                 RouteHandler.CODE,
                 nodes.recordingRoutes(new RouteHandler(context.routes(), context.topics(), settings.clusterName())));
-        ConsumeHandlers.register(table, context);
+        PopRequests pop = new PopRequests(context);
+        pop.register(table, ConsumeHandlers.register(table, context, pop.mode()));
         SendHandlers.register(table, context, checks);
         UnsupportedRequests.register(table);
         FastFailover.register(table, context);

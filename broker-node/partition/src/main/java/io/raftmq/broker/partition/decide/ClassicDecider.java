@@ -33,7 +33,7 @@ public final class ClassicDecider {
     private final PartitionState applied;
     private final GroupOpener opener;
     private final OffsetReads reads;
-    private final TakeoverDecider takeover;
+    private final OffsetTakeover takeover;
     private final LostPositions lost;
     private final DeferredOffsets deferred;
 
@@ -51,25 +51,20 @@ public final class ClassicDecider {
     private final Map<String, Long> pulled = new LinkedHashMap<>(2, 0.75f, true);
 
     /**
-     * @param groupMs group time
-     * @param leadingMs time since this leader took over, by the monotonic clock
-     */
-    public record Now(long groupMs, long leadingMs) {}
-
-    /**
      * What the caller must do for a pull that has arrived.
      *
      * @param searches to start; the pull does not wait for them
      * @param awaited the entry that must settle before the pull's first attempt, if any
      */
-    public record Arrival(List<UnsearchedRange> searches, @Nullable ProposedEntry awaited) {}
+    public record Arrival(
+            List<UnsearchedRange> searches, @Nullable ProposedEntry awaited) {}
 
-    ClassicDecider(
+    public ClassicDecider(
             Pipeline pipeline,
             PartitionState applied,
             GroupOpener opener,
             OffsetReads reads,
-            TakeoverDecider takeover,
+            OffsetTakeover takeover,
             DeferredOffsets deferred) {
         this.deferred = deferred;
         this.reads = reads;
@@ -269,11 +264,18 @@ public final class ClassicDecider {
             case LOCKED_OUT -> fenced(name, OffsetRules.rival(claim, queue));
             case POSSIBLY_LOST -> LostPositions.refusal(request.getOffset());
             case OF_OTHER_FILTER -> storeCommit(request, queue.resetTo(queue.offset()), offset, version, now);
-            case OF_FORMER_OWNER -> storeCommit(request, formerOwners.atCommit(request, queue, now.groupMs()), Math.max(queue.offset(), start), version, now);
+            case OF_FORMER_OWNER ->
+                storeCommit(
+                        request,
+                        formerOwners.atCommit(request, queue, now.groupMs()),
+                        Math.max(queue.offset(), start),
+                        version,
+                        now);
             case BEFORE_RESET, NEW_READER, VALID ->
                 claim.kind() == OffsetClaim.Kind.OVERWRITE
                         ? overwrite(name, queue.at(offset), version, now)
-                        : storeCommit(request, formerOwners.atCommit(request, queue, now.groupMs()), offset, version, now);
+                        : storeCommit(
+                                request, formerOwners.atCommit(request, queue, now.groupMs()), offset, version, now);
             case OF_DELETED_TOPIC -> throw new IllegalStateException(verdict + " for a commit");
         };
     }

@@ -1,6 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.broker.partition.decide.ClassicDecider.Now;
 import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
@@ -17,7 +16,7 @@ final class ClassicQueues {
     private final PartitionState applied;
     private final GroupOpener opener;
     private final OffsetReads reads;
-    private final TakeoverDecider takeover;
+    private final OffsetTakeover takeover;
     private final DeferredOffsets deferred;
 
     ClassicQueues(
@@ -25,7 +24,7 @@ final class ClassicQueues {
             PartitionState applied,
             GroupOpener opener,
             OffsetReads reads,
-            TakeoverDecider takeover,
+            OffsetTakeover takeover,
             DeferredOffsets deferred) {
         this.pipeline = pipeline;
         this.applied = applied;

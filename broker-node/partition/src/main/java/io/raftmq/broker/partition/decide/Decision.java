@@ -11,7 +11,7 @@ public sealed interface Decision<A> {
     /** Nothing was done, and nothing will be. */
     record Refused<A>(ErrorCode code, String message, int retryAfterMs) implements Decision<A> {
         /** At a limit that will not clear soon: clients fail the request at once, since retries would hold up the ones behind it. */
-        static <A> Refused<A> lasting(ErrorCode code, String message) {
+        public static <A> Refused<A> lasting(ErrorCode code, String message) {
             return new Refused<>(code, message, -1);
         }
     }

@@ -1,6 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.broker.partition.decide.ClassicDecider.Now;
 import io.raftmq.broker.partition.decide.OffsetReads.Committer;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeferredOffsets {
     /** A group's unawaited commits are stored at most this often, since every replica replays each. */
-    static final long INTERVAL_MS = 1_000;
+    public static final long INTERVAL_MS = 1_000;
 
     /** So much progress is worth an entry of its own. */
     static final int MANY_MESSAGES = 100;
@@ -45,14 +44,14 @@ public final class DeferredOffsets {
         }
     }
 
-    DeferredOffsets(Pipeline pipeline, GroupOpener opener, OffsetReads reads) {
+    public DeferredOffsets(Pipeline pipeline, GroupOpener opener, OffsetReads reads) {
         this.pipeline = pipeline;
         this.opener = opener;
         this.reads = reads;
     }
 
     /** Returns false if the offset must be stored now. */
-    boolean defer(ConsumerGroup group, long offset, Now now) {
+    public boolean defer(ConsumerGroup group, long offset, Now now) {
         CommittedOffset base = group.committedOrNothing();
         if (now.leadingMs() < suspendedUntilMs
                 || (offset - base.offset() >= MANY_MESSAGES && now.groupMs() - group.committedMs() >= INTERVAL_MS)) {
@@ -66,7 +65,7 @@ public final class DeferredOffsets {
     }
 
     /** The group's offset as it will be stored. */
-    CommittedOffset latest(ConsumerGroup group) {
+    public CommittedOffset latest(ConsumerGroup group) {
         Deferred deferred = byGroup.get(group.name());
         return deferred != null && deferred.appliesTo(group)
                 ? deferred.base().at(deferred.offset())
@@ -82,7 +81,7 @@ public final class DeferredOffsets {
     }
 
     /** For when a later offset is stored. */
-    void discard(String group) {
+    public void discard(String group) {
         byGroup.remove(group);
     }
 
@@ -124,7 +123,7 @@ public final class DeferredOffsets {
     }
 
     /** Only while the pipeline accepts requests. */
-    void store(String name, long nowMs) {
+    public void store(String name, long nowMs) {
         Deferred deferred = byGroup.remove(name);
         ConsumerGroup group = deferred == null ? null : opener.find(name);
         if (deferred != null && group != null && deferred.appliesTo(group)) {

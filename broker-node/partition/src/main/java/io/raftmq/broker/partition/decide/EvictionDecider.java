@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Bounds the groups in memory by making the least recently used ones dormant. */
-final class EvictionDecider {
+public final class EvictionDecider {
     static final long IDLE_MS = 30_000;
     /** A group with more outstanding messages and dead letters stays resident: they need more work than a sweep does. */
     static final int MAX_MESSAGES = 2_000;
@@ -35,7 +35,7 @@ final class EvictionDecider {
     private @Nullable ProposedEntry last;
     private int opened;
 
-    EvictionDecider(Pipeline pipeline, PartitionState applied, QueueIndex queue, MessagePlaces places) {
+    public EvictionDecider(Pipeline pipeline, PartitionState applied, QueueIndex queue, MessagePlaces places) {
         this.queue = queue;
         this.pipeline = pipeline;
         this.applied = applied;
@@ -56,7 +56,7 @@ final class EvictionDecider {
         }
     }
 
-    void evictIdle(long time) {
+    public void evictIdle(long time) {
         pipeline.view().dropGroupCopies();
         if (!isEvicting()) {
             evict(pipeline.limits().maxGroups(), time - IDLE_MS, time);

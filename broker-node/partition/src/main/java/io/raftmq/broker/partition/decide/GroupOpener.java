@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Finds groups in the view ahead, and opens new ones. Their number is limited only below feature level 4. */
-final class GroupOpener {
+public final class GroupOpener {
     private static final int RETRY_AFTER_MS = 1_000;
 
     private final Pipeline pipeline;
@@ -20,7 +20,7 @@ final class GroupOpener {
     private final LimitWarnings warnings;
     private final Function<String, GroupSettings> settings;
 
-    GroupOpener(
+    public GroupOpener(
             Pipeline pipeline,
             EvictionDecider evictions,
             LimitWarnings warnings,
@@ -31,14 +31,13 @@ final class GroupOpener {
         this.pipeline = pipeline;
     }
 
-    @Nullable
-    ConsumerGroup find(String name) {
+    public @Nullable ConsumerGroup find(String name) {
         PartitionState view = pipeline.view();
         return view.groups.use(name, view.head.logStart(), view.head.groupTimeMs());
     }
 
     /** Whether the group has a position for each lite topic, or will have when it starts here. */
-    boolean isLite(String name) {
+    public boolean isLite(String name) {
         ConsumerGroup group = find(name);
         return group != null && (group.isLite() || group.committed() != null)
                 ? group.isLite()
@@ -46,7 +45,7 @@ final class GroupOpener {
     }
 
     /** Refuses a lite group whatever needs a single position; null for other groups. */
-    <A> Decision.@Nullable Refused<A> refuseLite(String name, String consequence) {
+    public <A> Decision.@Nullable Refused<A> refuseLite(String name, String consequence) {
         return isLite(name)
                 ? new Decision.Refused<>(
                         ErrorCode.WRONG_GROUP_MODE,
@@ -55,15 +54,15 @@ final class GroupOpener {
                 : null;
     }
 
-    <A> Decision.@Nullable Refused<A> refuseLiteOffsets(String name) {
+    public <A> Decision.@Nullable Refused<A> refuseLiteOffsets(String name) {
         return refuseLite(name, "consumers that commit offsets cannot use it; give them another group");
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return pipeline.view().groups.size() >= pipeline.limits().maxGroups() && !evictions.isEnabled();
     }
 
-    <A> Decision.Refused<A> tooManyGroups() {
+    public <A> Decision.Refused<A> tooManyGroups() {
         String reason =
                 "the partition has reached its limit of " + pipeline.limits().maxGroups()
                         + " consumer groups; delete unused ones, or raise the cluster's feature level to "
@@ -76,8 +75,7 @@ final class GroupOpener {
      * The group, opened if need be; null if there is no room for another. Its subscription version is raised to
      * {@code version}, by which a later leader can tell whether the group was deleted.
      */
-    @Nullable
-    ConsumerGroup findOrOpen(String name, long version, long timeMs) {
+    public @Nullable ConsumerGroup findOrOpen(String name, long version, long timeMs) {
         ConsumerGroup group = find(name);
         if (group == null) {
             if (isFull()) {
@@ -92,7 +90,7 @@ final class GroupOpener {
     }
 
     /** Opens a group that is not there yet. */
-    ConsumerGroup open(String name, long timeMs) {
+    public ConsumerGroup open(String name, long timeMs) {
         evictions.beforeOpen(timeMs);
         pipeline.append(new OpenGroup(name), timeMs);
         ConsumerGroup opened = find(name);

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * to a question counts only if the question was not asked anew since: whoever was asked first may have looked at its
  * database before the local transaction was done, and may have been asleep since.
  */
-final class HalfDecider {
+public final class HalfDecider {
     private static final int MAX_ENDS = 1_000;
     private static final long MAX_CHECK_BYTES = 1 << 20;
 
@@ -52,7 +52,7 @@ final class HalfDecider {
 
     private long decidedAtMs;
 
-    HalfDecider(Pipeline pipeline, CheckWindow window) {
+    public HalfDecider(Pipeline pipeline, CheckWindow window) {
         this.pipeline = pipeline;
         this.window = window;
     }
@@ -93,7 +93,7 @@ final class HalfDecider {
         return new BeginTransactions(terms.getProducerGroup(), TransactionTermsCheck.schedule(terms), firstId, count);
     }
 
-    Decision<List<TransactionEnded>> decideEnd(EndTransactionRequest request, HeldAccess access, long nowMs) {
+    public Decision<List<TransactionEnded>> decideEnd(EndTransactionRequest request, HeldAccess access, long nowMs) {
         Decision.Refused<List<TransactionEnded>> refused = Checks.first(
                 pipeline.refused(),
                 request.getOperator() ? null : Checks.group(request.getProducerGroup()),
@@ -118,7 +118,7 @@ final class HalfDecider {
     }
 
     /** Takes over questions that are due to the group; empty if none is, or if enough are out. */
-    Decision<List<HalfMessage>> decideCheck(CheckTransactionsRequest request, HeldAccess access, long nowMs) {
+    public Decision<List<HalfMessage>> decideCheck(CheckTransactionsRequest request, HeldAccess access, long nowMs) {
         String group = request.getProducerGroup();
         Decision.Refused<List<HalfMessage>> refused = Checks.first(
                 pipeline.refused(),
@@ -151,13 +151,13 @@ final class HalfDecider {
     }
 
     /** When the group may have to be asked next, group time in ms; Long.MAX_VALUE if it has no open transaction. */
-    long nextCheckAt(String group, HeldAccess access, AppliedTransactions applied, long nowMs) {
+    public long nextCheckAt(String group, HeldAccess access, AppliedTransactions applied, long nowMs) {
         long due = applied.nextCheckAt(group, owner -> access.coversTransaction(owner, group));
         return due == Long.MAX_VALUE ? due : Math.max(due, window.nextRoomAt(group, nowMs));
     }
 
     /** Ends the pause of a restored partition's deadlines, if there is one. */
-    void resumeDeadlines(AppliedTransactions applied, long time) {
+    public void resumeDeadlines(AppliedTransactions applied, long time) {
         Pauses pauses = pipeline.view().head.pauses();
         if (pauses.isPaused()) {
             List<Long> ids = applied.openFrom(0).stream()
@@ -169,7 +169,7 @@ final class HalfDecider {
     }
 
     /** Rolls back what nobody decided in time; answers how many. */
-    Decision<Integer> decideExpired(long nowMs) {
+    public Decision<Integer> decideExpired(long nowMs) {
         Decision.Refused<Integer> refused = pipeline.refused();
         if (refused != null) {
             return refused;
@@ -192,7 +192,7 @@ final class HalfDecider {
     }
 
     /** Forgets decisions that are older than is remembered; answers whether there was enough to be worth it. */
-    Decision<Boolean> decideForget(AppliedTransactions applied, long nowMs) {
+    public Decision<Boolean> decideForget(AppliedTransactions applied, long nowMs) {
         Decision.Refused<Boolean> refused = pipeline.refused();
         if (refused != null) {
             return refused;

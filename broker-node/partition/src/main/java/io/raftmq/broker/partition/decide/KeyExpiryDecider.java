@@ -19,7 +19,7 @@ public final class KeyExpiryDecider {
     private final Pipeline pipeline;
     private long nextTable = Generations.DEDUPE;
 
-    KeyExpiryDecider(Pipeline pipeline) {
+    public KeyExpiryDecider(Pipeline pipeline) {
         this.pipeline = pipeline;
     }
 
@@ -57,7 +57,7 @@ public final class KeyExpiryDecider {
     }
 
     /** The same for claims. */
-    int dropClaims(int most, long time) {
+    public int dropClaims(int most, long time) {
         return drop(pipeline.view().claims.table(), ClaimRecord.DropClaims::new, most, time);
     }
 

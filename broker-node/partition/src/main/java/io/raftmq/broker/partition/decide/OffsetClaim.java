@@ -35,7 +35,8 @@ record OffsetClaim(Kind kind, long offset, ClassicPull pull, ClassicQueueRequest
     }
 
     static OffsetClaim ofWholeCommit(ClassicQueueRequest commit, boolean reached) {
-        return of(commit.getAction() == ClassicAction.CLASSIC_OVERWRITE ? Kind.OVERWRITE : Kind.COMMIT, commit, reached);
+        return of(
+                commit.getAction() == ClassicAction.CLASSIC_OVERWRITE ? Kind.OVERWRITE : Kind.COMMIT, commit, reached);
     }
 
     static OffsetClaim ofFilterCommit(ClassicQueueRequest commit) {

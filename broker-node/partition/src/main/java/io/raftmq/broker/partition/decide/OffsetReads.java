@@ -41,7 +41,7 @@ public final class OffsetReads {
     }
 
     /** Who commits. */
-    enum Committer {
+    public enum Committer {
         /** Commits its start before it fetches. */
         OWNER,
         CLASSIC,
@@ -52,7 +52,7 @@ public final class OffsetReads {
         TOOL
     }
 
-    OffsetReads(Pipeline pipeline, long inheritedEnd) {
+    public OffsetReads(Pipeline pipeline, long inheritedEnd) {
         this.pipeline = pipeline;
         this.inheritedEnd = inheritedEnd;
         this.readers = new QueueReaders(pipeline.limits().maxGroups());
@@ -89,7 +89,7 @@ public final class OffsetReads {
     }
 
     /** Whether a commit of this offset passes messages that no leader has served to the group. */
-    boolean passesUnfetched(String group, long offset) {
+    public boolean passesUnfetched(String group, long offset) {
         Reads reads = byGroup.get(group);
         return reads != null
                 && (offset > Math.max(reads.end, inheritedEnd)
@@ -132,23 +132,23 @@ public final class OffsetReads {
     }
 
     /** The lowest offset that the group has fetched from this leader; Long.MAX_VALUE if none. */
-    long firstFetched(String group) {
+    public long firstFetched(String group) {
         Reads reads = byGroup.get(group);
         return reads == null ? Long.MAX_VALUE : reads.first;
     }
 
     /** Whether a former leader may have served messages. */
-    boolean hasInheritedMessages() {
+    public boolean hasInheritedMessages() {
         return inheritedEnd > 0;
     }
 
-    void forget(String group) {
+    public void forget(String group) {
         byGroup.remove(group);
         readers.forget(group);
     }
 
     /** Appends a record that commits {@code offset}, with what is known of the messages that it passes. */
-    ProposedEntry commit(ConsumerGroup group, long offset, Committer by, PartitionRecord record, long timeMs) {
+    public ProposedEntry commit(ConsumerGroup group, long offset, Committer by, PartitionRecord record, long timeMs) {
         Unfinished before = new Unfinished(pipeline.view(), group);
         long from = before.position();
         if (offset >= 0 && offset != Math.max(0, group.committedOrNothing().offset())) {

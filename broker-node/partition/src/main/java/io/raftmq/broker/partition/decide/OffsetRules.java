@@ -115,7 +115,8 @@ final class OffsetRules {
     /** The client whose lock keeps this one out; empty if none. */
     static String rival(OffsetClaim claim, ClassicQueue queue) {
         return switch (claim.kind()) {
-            case COMMIT, OVERWRITE, PULL -> QueueLocks.rival(queue, claim.client().id(), QueueLocks.WHOLE_QUEUE);
+            case COMMIT, OVERWRITE, PULL ->
+                QueueLocks.rival(queue, claim.client().id(), QueueLocks.WHOLE_QUEUE);
             case FILTER_COMMIT, FILTER_PULL ->
                 QueueLocks.rival(queue, claim.client().id(), QueueLocks.filterOf(claim.filters()));
             case DETACHED_PULL, RESUME -> "";
@@ -196,7 +197,8 @@ final class OffsetRules {
 
     private boolean isNewReader(OffsetClaim claim, ClassicQueue queue, @Nullable FilterPositions split, long nowMs) {
         return switch (claim.kind()) {
-            case PULL -> queue.resetPending() || FormerOwners.isUnlisted(claim.client(), refreshed(claim, queue, nowMs));
+            case PULL ->
+                queue.resetPending() || FormerOwners.isUnlisted(claim.client(), refreshed(claim, queue, nowMs));
             case FILTER_PULL -> !isReader(claim, split);
             case RESUME -> isNewBroadcaster(claim, queue);
             case COMMIT, FILTER_COMMIT, DETACHED_PULL, OVERWRITE -> false;

@@ -51,7 +51,7 @@ public final class Pipeline {
 
     private static final int RETRY_AFTER_MS = 50;
     /** No record that goes with a batch is larger, except for its retry keys. */
-    static final int RECORD_BYTES = 1_024;
+    public static final int RECORD_BYTES = 1_024;
     /** Bytes of what was found for a keyed message, at most. */
     private static final int LARGEST_SLOT = 11;
 
@@ -94,11 +94,11 @@ public final class Pipeline {
         nextOrdinal = applied.head.chainNextIn(term);
     }
 
-    long term() {
+    public long term() {
         return term;
     }
 
-    PartitionLimits limits() {
+    public PartitionLimits limits() {
         return limits;
     }
 
@@ -107,7 +107,7 @@ public final class Pipeline {
         return view;
     }
 
-    long unappliedBytes() {
+    public long unappliedBytes() {
         return unappliedBytes + (open == null ? 0 : open.size());
     }
 
@@ -142,38 +142,38 @@ public final class Pipeline {
     }
 
     /** The id the next lease gets. */
-    long nextLease() {
+    public long nextLease() {
         return LeaseId.of(term, leases());
     }
 
     /** The lowest id of which the view is sure to know what became of it; the holder of a lower one may know better. */
-    long firstKnownLease() {
+    public long firstKnownLease() {
         return LeaseId.of(term, leasesLost);
     }
 
     /** The time at which what is decided now takes effect: that of the entry it will join. */
-    long time(long nowMs) {
+    public long time(long nowMs) {
         if (open != null && nowMs - open.builder().groupTimeMs() > MAX_OPEN_MS) {
             close(open);
         }
         return open != null ? open.builder().groupTimeMs() : Math.max(nowMs, view.head.groupTimeMs());
     }
 
-    Timeline timeline() {
+    public Timeline timeline() {
         return timeline;
     }
 
-    boolean recordsTimeline() {
+    public boolean recordsTimeline() {
         return level() >= FeatureLevel.TIMELINE;
     }
 
     /** Whether the next entry would record the timeline. */
-    boolean isTimelinePending() {
+    public boolean isTimelinePending() {
         return !timeline.equals(view.head.timeline()) && recordsTimeline();
     }
 
     /** Holds for all later decisions. Not to be called during one. */
-    void timeline(Timeline next, long nowMs) {
+    public void timeline(Timeline next, long nowMs) {
         timeline = next;
         if (isTimelinePending()) {
             if (open != null) {
@@ -193,12 +193,12 @@ public final class Pipeline {
     }
 
     /** The latest time of data that may expire now at this age. */
-    long expiryCutoff(long nowMs, long ageMs) {
+    public long expiryCutoff(long nowMs, long ageMs) {
         return view.head.pauses().cutoff(timeline, 0, nowMs, ageMs);
     }
 
     /** As {@link #time}, but never before {@code nowMs}: for what must not take effect earlier than that. */
-    long timeFrom(long nowMs) {
+    public long timeFrom(long nowMs) {
         if (open != null && open.builder().groupTimeMs() < nowMs) {
             close(open);
         }
@@ -210,7 +210,7 @@ public final class Pipeline {
      *
      * @param before records that precede it in the same entry, so that they apply together
      */
-    ProposedEntry append(List<PartitionRecord> before, StoreKeyed record, ByteBuffer batch, long timeMs) {
+    public ProposedEntry append(List<PartitionRecord> before, StoreKeyed record, ByteBuffer batch, long timeMs) {
         int bytes = batch.remaining() + record.slots().size() * LARGEST_SLOT;
         ProposedEntry entry = entryFor(before.isEmpty() ? bytes : RECORD_BYTES + bytes, timeMs);
         addAll(before, entry);
@@ -219,12 +219,12 @@ public final class Pipeline {
         return entry;
     }
 
-    ProposedEntry append(PartitionRecord record, long timeMs) {
+    public ProposedEntry append(PartitionRecord record, long timeMs) {
         return appendTogether(List.of(record), timeMs);
     }
 
     /** Adds a record that holds {@code bytes} of messages. */
-    ProposedEntry append(PartitionRecord record, int bytes, long timeMs) {
+    public ProposedEntry append(PartitionRecord record, int bytes, long timeMs) {
         ProposedEntry entry = entryFor(bytes, timeMs);
         entry.builder().add(record);
         apply(record, 0, entry);
@@ -232,7 +232,7 @@ public final class Pipeline {
     }
 
     /** Adds two records to one entry, so that neither comes without the other. */
-    ProposedEntry append(PartitionRecord first, PartitionRecord second, long timeMs) {
+    public ProposedEntry append(PartitionRecord first, PartitionRecord second, long timeMs) {
         return appendTogether(List.of(first, second), timeMs);
     }
 
@@ -244,7 +244,7 @@ public final class Pipeline {
     }
 
     /** Whether what is decided now is counted in the groups' ledgers. */
-    boolean keepsLedgers() {
+    public boolean keepsLedgers() {
         return level() >= FeatureLevel.LEDGERS;
     }
 
@@ -260,32 +260,32 @@ public final class Pipeline {
     }
 
     /** Whether new dedupe keys and succeeded claims are stored in generations. */
-    boolean keepsGenerations() {
+    public boolean keepsGenerations() {
         return level() >= FeatureLevel.KEY_GENERATIONS;
     }
 
-    boolean defersAcks() {
+    public boolean defersAcks() {
         return level() >= FeatureLevel.DEFERRED_ACKS;
     }
 
-    boolean mayReplaceChunks() {
+    public boolean mayReplaceChunks() {
         return level() >= FeatureLevel.LOST_OBJECTS;
     }
 
-    boolean keepsClassicPositions() {
+    public boolean keepsClassicPositions() {
         return level() >= FeatureLevel.CLASSIC_POSITIONS;
     }
 
-    boolean allowsLite() {
+    public boolean allowsLite() {
         return level() >= FeatureLevel.LITE;
     }
 
-    boolean mayArchive() {
+    public boolean mayArchive() {
         return level() >= FeatureLevel.TIER;
     }
 
     /** Adds up to three records to one entry. */
-    ProposedEntry appendTogether(List<PartitionRecord> records, long timeMs) {
+    public ProposedEntry appendTogether(List<PartitionRecord> records, long timeMs) {
         ProposedEntry entry = entryFor(0, timeMs);
         if (!view.head.keepsLedgers() && keepsLedgers()) {
             addAll(List.of(new LedgerRecord.StartLedgers()), entry);
@@ -299,7 +299,7 @@ public final class Pipeline {
     }
 
     /** Adds a body's bytes once more. */
-    ProposedEntry appendCarry(BodyId body, ByteBuffer batch, long timeMs) {
+    public ProposedEntry appendCarry(BodyId body, ByteBuffer batch, long timeMs) {
         ProposedEntry entry = entryFor(batch.remaining(), timeMs);
         int at = entry.builder().addCarry(body, batch);
         apply(new Carry(body, at, batch.remaining()), 0, entry);
@@ -307,7 +307,7 @@ public final class Pipeline {
     }
 
     /** Adds records and the batch that they describe to one entry, so that they apply together. */
-    ProposedEntry append(List<PartitionRecord> before, CheckedBatch batch, long timeMs) {
+    public ProposedEntry append(List<PartitionRecord> before, CheckedBatch batch, long timeMs) {
         ProposedEntry entry =
                 entryFor((before.isEmpty() ? 0 : RECORD_BYTES) + batch.bytes().remaining(), timeMs);
         addAll(before, entry);
@@ -320,19 +320,18 @@ public final class Pipeline {
     }
 
     /** Answers once everything decided so far is applied: for what is true in the view and may not be so yet. */
-    <A> Decision<A> afterAll(A answer) {
+    public <A> Decision<A> afterAll(A answer) {
         ProposedEntry last = latest();
         return last == null ? new Decision.Done<>(answer) : new Decision.Await<>(last, answer);
     }
 
     /** The entry with which everything decided so far is applied, or null if all of it is. */
-    @Nullable
-    ProposedEntry latest() {
+    public @Nullable ProposedEntry latest() {
         return open != null ? open : !closed.isEmpty() ? closed.peekLast() : inFlight.peekLast();
     }
 
     /** The entry, not applied yet, that stores the message at {@code offset}, or the held one of that id. */
-    ProposedEntry storing(long offset, boolean held) {
+    public ProposedEntry storing(long offset, boolean held) {
         for (Deque<ProposedEntry> entries : List.of(inFlight, closed)) {
             for (ProposedEntry entry : entries) {
                 if ((held ? entry.endHeldId() : entry.endOffset()) > offset) {
@@ -352,14 +351,12 @@ public final class Pipeline {
     }
 
     /** The entry that {@link #poll} would hand out, or null. It stays open. */
-    @Nullable
-    ProposedEntry peek() {
+    public @Nullable ProposedEntry peek() {
         return closed.isEmpty() ? open : closed.peek();
     }
 
     /** Hands out the next entry to be proposed, or null. */
-    @Nullable
-    ProposedEntry poll() {
+    public @Nullable ProposedEntry poll() {
         if (closed.isEmpty() && open != null) {
             close(open);
         }
@@ -397,7 +394,7 @@ public final class Pipeline {
     }
 
     /** Raft will not bring {@code entry} back. Of no interest if it was decided under an earlier leadership. */
-    void failed(ProposedEntry entry, boolean certain) {
+    public void failed(ProposedEntry entry, boolean certain) {
         if (mode == Mode.ENDED || !entry.isOf(this)) {
             return;
         }

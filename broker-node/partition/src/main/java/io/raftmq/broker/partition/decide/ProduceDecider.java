@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *       answered as stored without its offset; what is neither is refused.
  * </ul>
  */
-final class ProduceDecider {
+public final class ProduceDecider {
     private static final int MAX_FORGOTTEN = 1_000;
 
     private final Pipeline pipeline;
@@ -47,7 +47,7 @@ final class ProduceDecider {
     private final BacklogGate backlog = new BacklogGate();
     private final BooleanSupplier mayPackKeys;
 
-    ProduceDecider(
+    public ProduceDecider(
             Pipeline pipeline,
             PartitionState applied,
             HalfDecider halves,
@@ -62,11 +62,11 @@ final class ProduceDecider {
         keyed = new KeyedDecider(pipeline, expiry, room);
     }
 
-    BacklogGate backlog() {
+    public BacklogGate backlog() {
         return backlog;
     }
 
-    Decision<Produced> decide(CheckedBatch batch, SendTerms asked, long nowMs) {
+    public Decision<Produced> decide(CheckedBatch batch, SendTerms asked, long nowMs) {
         return backlog.explain(batch.header(), checkAndStore(batch, asked, nowMs));
     }
 
@@ -110,7 +110,7 @@ final class ProduceDecider {
                 : otherEpoch(batch, terms, producer, time);
     }
 
-    Decision<Integer> decideForget(long nowMs) {
+    public Decision<Integer> decideForget(long nowMs) {
         Decision.Refused<Integer> refused = pipeline.refused();
         if (refused != null) {
             return refused;

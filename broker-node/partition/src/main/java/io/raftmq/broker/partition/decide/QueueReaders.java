@@ -68,7 +68,7 @@ public final class QueueReaders {
     }
 
     /** A classic client commits, perhaps the same offset again. That does not displace a client that pulls. */
-    void committing(String group, String client, long nowMs) {
+    public void committing(String group, String client, long nowMs) {
         Reader reader = byGroup.get(group);
         if (reader == null || reader.mayBe(client) || reader.isSilent(nowMs)) {
             seen(group, client, nowMs);
@@ -83,7 +83,7 @@ public final class QueueReaders {
         }
     }
 
-    void forget(String group) {
+    public void forget(String group) {
         byGroup.remove(group);
     }
 

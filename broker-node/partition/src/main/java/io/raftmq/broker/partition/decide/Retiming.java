@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** After a change of the timeline, goes through the timers in due order and corrects their due times, a page at a time. */
-final class Retiming {
+public final class Retiming {
     private static final int PAGE = 1_000;
     private static final DueTimer START = new DueTimer(0, 0, 0);
 
@@ -18,19 +18,19 @@ final class Retiming {
 
     private boolean inFlight;
 
-    Retiming(Pipeline pipeline) {
+    public Retiming(Pipeline pipeline) {
         this.pipeline = pipeline;
     }
 
-    void restart() {
+    public void restart() {
         next = START;
     }
 
-    boolean isDue() {
+    public boolean isDue() {
         return isUnderWay() && !inFlight && pipeline.refused() == null;
     }
 
-    boolean mayFire(DueTimer timer) {
+    public boolean mayFire(DueTimer timer) {
         return !isUnderWay() || timer.compareTo(next) < 0;
     }
 
@@ -38,7 +38,7 @@ final class Retiming {
         return pipeline.timeline().retiming() && pipeline.recordsTimeline();
     }
 
-    void step(long nowMs) {
+    public void step(long nowMs) {
         if (!isDue()) {
             return;
         }

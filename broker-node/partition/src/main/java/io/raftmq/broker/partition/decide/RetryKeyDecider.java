@@ -39,7 +39,7 @@ public final class RetryKeyDecider {
     /** The attempt that last searched for each absent key, oldest first. An earlier attempt may still be in flight. */
     private final Map<KeyHash, Long> searches = new LinkedHashMap<>();
 
-    RetryKeyDecider(Pipeline pipeline) {
+    public RetryKeyDecider(Pipeline pipeline) {
         this.pipeline = pipeline;
     }
 

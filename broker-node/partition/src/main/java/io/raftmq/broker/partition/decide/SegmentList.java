@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The way of a cursor as it is planned: equal neighbours are one segment. */
-final class SegmentList {
+public final class SegmentList {
     private final List<Segment> segments = new ArrayList<>();
     private long length;
 
-    void add(long count, Fate fate) {
+    public void add(long count, Fate fate) {
         add(count, fate, 0);
     }
 
-    void add(long count, Fate fate, long lane) {
+    public void add(long count, Fate fate, long lane) {
         if (count == 0) {
             return;
         }
@@ -27,21 +27,21 @@ final class SegmentList {
         }
     }
 
-    List<Segment> segments() {
+    public List<Segment> segments() {
         return segments;
     }
 
     /** Messages gone over. */
-    long length() {
+    public long length() {
         return length;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return segments.isEmpty();
     }
 
     /** Whether all are delivered, and none of a lane. */
-    boolean isPlain() {
+    public boolean isPlain() {
         return segments.size() == 1 && segments.get(0).equals(Segment.of(length, Fate.LEASED));
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param retries the retry keys of the batch's sends, if they have any
  * @param delaysMs by slot of a timed batch: the delay that its sender asked for, or 0 for a delivery time; empty if all are 0
  */
-record SendTerms(
+public record SendTerms(
         @Nullable TransactionTerms transaction,
         long dedupeWindowMs,
         String owner,

@@ -1,6 +1,5 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.broker.partition.decide.ClassicDecider.Now;
 import io.raftmq.broker.partition.decide.OffsetRules.Verdict;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
@@ -76,7 +75,8 @@ public final class SplitGroups {
                 long offset = Math.max(request.getOffset(), start);
                 if (queue.offset() != CommittedOffset.NONE && queue.offset() < start && !reader) {
                     next = next.at(start);
-                } else if (rules.verdict(OffsetClaim.ofFilterCommit(request), next, split, now.groupMs()) == Verdict.VALID
+                } else if (rules.verdict(OffsetClaim.ofFilterCommit(request), next, split, now.groupMs())
+                                == Verdict.VALID
                         && (!request.getOnlyIfHolder()
                                 || QueueLocks.holder(next, lock).equals(client))
                         && (request.getAction() == ClassicAction.CLASSIC_SEEK

@@ -14,7 +14,7 @@ public final class StateRoom {
     private final PartitionState applied;
     private long limitBytes = UNLIMITED;
 
-    StateRoom(PartitionState applied) {
+    public StateRoom(PartitionState applied) {
         this.applied = applied;
     }
 
@@ -27,7 +27,7 @@ public final class StateRoom {
         return check(StateSizes::dedupeKeys, "dedupe keys", "shorten the topic's dedupe window");
     }
 
-    <A> Decision.@Nullable Refused<A> refusesClaims() {
+    public <A> Decision.@Nullable Refused<A> refusesClaims() {
         return check(StateSizes::claims, "claims", "wait until some expire, and keep successes for a shorter time");
     }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An offset cannot express the gaps that acks leave. Consumers that read by offset therefore start at the oldest outstanding
  * message and <em>catch up</em>: the cursor and the table stay, fetches pass over what was acked, and commits ack the rest.
  */
-final class TakeoverDecider {
+final class TakeoverDecider implements OffsetTakeover {
     private static final int MAX_BURIED = 100_000;
     private static final int RUNS_AT_ONCE = 1_000;
     private static final int RETRY_MS = 1_000;
@@ -65,7 +65,8 @@ final class TakeoverDecider {
     }
 
     /** Whether a consumer that reads by offset with that epoch needs {@link #toOffsets} first. */
-    boolean isOfOtherKind(@Nullable ConsumerGroup group, long epoch) {
+    @Override
+    public boolean isOfOtherKind(@Nullable ConsumerGroup group, long epoch) {
         if (group == null) {
             return false;
         }
@@ -81,7 +82,8 @@ final class TakeoverDecider {
      * @param version of the group's subscriptions, as this node knows it
      * @return why the request must be refused, or null
      */
-    <A> Decision.@Nullable Refused<A> toOffsets(String name, long epoch, long version, long nowMs) {
+    @Override
+    public <A> Decision.@Nullable Refused<A> toOffsets(String name, long epoch, long version, long nowMs) {
         Decision.Refused<A> lite = opener.refuseLiteOffsets(name);
         ConsumerGroup group = opener.find(name);
         if (lite != null || group == null || !isOfOtherKind(group, epoch)) {
@@ -117,7 +119,8 @@ final class TakeoverDecider {
      *
      * @return why the commit must be refused, or null
      */
-    <A> Decision.@Nullable Refused<A> beforeCommit(ConsumerGroup group, long offset, long time) {
+    @Override
+    public <A> Decision.@Nullable Refused<A> beforeCommit(ConsumerGroup group, long offset, long time) {
         long from = group.committedOrNothing().offset();
         if (!isCatchingUp(group) || offset == from) {
             return null;

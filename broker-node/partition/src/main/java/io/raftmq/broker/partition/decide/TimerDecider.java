@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
  * Timed messages: fired when due, never before; or cancelled. They are fired in the order of their times, in chunks, of
  * which only a few are on their way at once: a burst takes as long as it takes, and what others ask goes in between.
  */
-final class TimerDecider {
+public final class TimerDecider {
     private final Pipeline pipeline;
     private final Retiming retiming;
     private int chunksInFlight;
 
-    TimerDecider(Pipeline pipeline, Retiming retiming) {
+    public TimerDecider(Pipeline pipeline, Retiming retiming) {
         this.retiming = retiming;
         this.pipeline = pipeline;
     }
 
     /** When there is something to fire, group time in ms; Long.MAX_VALUE if not before something fired is applied. */
-    long nextMs() {
+    public long nextMs() {
         return retiming.isDue() ? 0 : nextDueMs();
     }
 
@@ -38,8 +38,7 @@ final class TimerDecider {
     }
 
     /** Fires one chunk of what is due; null if nothing is, or not now. */
-    @Nullable
-    FiredTimers fire(long nowMs) {
+    public @Nullable FiredTimers fire(long nowMs) {
         retiming.step(nowMs);
         if (nextDueMs() > nowMs) {
             return null;
@@ -73,7 +72,7 @@ final class TimerDecider {
      * @param heldIds ascending
      * @param answer gets the results of the first ids, at least of one; the others are left for another request
      */
-    <A> Decision<A> decideCancel(
+    public <A> Decision<A> decideCancel(
             List<Long> heldIds, HeldAccess access, long nowMs, Function<List<Cancelled>, A> answer) {
         Decision.Refused<A> refused = pipeline.refused();
         if (refused != null) {

@@ -23,7 +23,7 @@ public final class ByteSink {
         return this;
     }
 
-    ByteSink i64(long value) {
+    public ByteSink i64(long value) {
         reserve(8);
         putI64(size, value);
         size += 8;
@@ -43,11 +43,11 @@ public final class ByteSink {
     }
 
     /** A number of either sign; small magnitudes take few bytes. */
-    ByteSink zigzag(long value) {
+    public ByteSink zigzag(long value) {
         return varint(value << 1 ^ value >> 63);
     }
 
-    ByteSink text(String value) {
+    public ByteSink text(String value) {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
         varint(utf8.length);
         reserve(utf8.length);
@@ -57,7 +57,7 @@ public final class ByteSink {
     }
 
     /** Everything between the source's position and limit; the source does not move. */
-    ByteSink raw(ByteBuffer source) {
+    public ByteSink raw(ByteBuffer source) {
         int length = source.remaining();
         reserve(length);
         source.get(source.position(), bytes, size, length);
@@ -86,7 +86,7 @@ public final class ByteSink {
     }
 
     /** What was written, without a copy unless much room was left over; nothing may be written afterwards. */
-    ByteBuffer toBuffer() {
+    public ByteBuffer toBuffer() {
         return size > bytes.length - bytes.length / 4 ? ByteBuffer.wrap(bytes, 0, size) : ByteBuffer.wrap(toArray());
     }
 

@@ -9,7 +9,7 @@ public final class ByteSource {
     private final ByteBuffer bytes;
 
     /** Reads between the buffer's position and limit; the buffer itself does not move. */
-    ByteSource(ByteBuffer buffer) {
+    public ByteSource(ByteBuffer buffer) {
         bytes = buffer.slice();
     }
 
@@ -21,7 +21,7 @@ public final class ByteSource {
         return bytes.remaining();
     }
 
-    int position() {
+    public int position() {
         return bytes.position();
     }
 
@@ -35,7 +35,7 @@ public final class ByteSource {
         return bytes.getShort() & 0xFFFF;
     }
 
-    long i64() {
+    public long i64() {
         need(8);
         return bytes.getLong();
     }
@@ -58,12 +58,12 @@ public final class ByteSource {
         return (int) value;
     }
 
-    long zigzag() {
+    public long zigzag() {
         long value = bits();
         return value >>> 1 ^ -(value & 1);
     }
 
-    String text(int maxBytes) {
+    public String text(int maxBytes) {
         ByteBuffer utf8 = raw(varint(0, maxBytes));
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(utf8).toString();
@@ -73,7 +73,7 @@ public final class ByteSource {
     }
 
     /** A view of the next {@code length} bytes. */
-    ByteBuffer raw(int length) {
+    public ByteBuffer raw(int length) {
         need(length);
         ByteBuffer view = bytes.slice(bytes.position(), length);
         bytes.position(bytes.position() + length);

@@ -16,10 +16,10 @@ import java.util.TreeMap;
  * firstPulled hasFollowers [generation staleEnd sinceMs count client...] count (holder unrenewedMs)...
  * </pre>
  */
-final class ClassicPositionsCodec {
+public final class ClassicPositionsCodec {
     private ClassicPositionsCodec() {}
 
-    static ByteSink write(ClassicPositions positions, ByteSink to) {
+    public static ByteSink write(ClassicPositions positions, ByteSink to) {
         if (positions.equals(ClassicPositions.NONE)) {
             return to;
         }
@@ -38,7 +38,7 @@ final class ClassicPositionsCodec {
         return to;
     }
 
-    static ClassicPositions read(ByteSource from) {
+    public static ClassicPositions read(ByteSource from) {
         if (from.left() == 0) {
             return ClassicPositions.NONE;
         }

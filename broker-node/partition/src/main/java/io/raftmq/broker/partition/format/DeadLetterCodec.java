@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** The bodies of {@link DeadLetterRecord}s and of failures, and the values of their state, field by field. Lists run to the end. */
-final class DeadLetterCodec {
+public final class DeadLetterCodec {
     private static final int MAX_NOTE_BYTES = 4_096;
 
     private DeadLetterCodec() {}
@@ -73,7 +73,7 @@ final class DeadLetterCodec {
         return new Drop(number(from), list(from, DeadLetterCodec::letter));
     }
 
-    static byte[] value(DeadLetter letter) {
+    public static byte[] value(DeadLetter letter) {
         ByteSink to = new ByteSink(64).varint(letter.offset());
         at(letter.at(), to);
         return to.u8(letter.reason().code())
@@ -84,7 +84,7 @@ final class DeadLetterCodec {
                 .toArray();
     }
 
-    static DeadLetter letter(long number, byte[] value) {
+    public static DeadLetter letter(long number, byte[] value) {
         ByteSource from = new ByteSource(value);
         DeadLetter letter = new DeadLetter(
                 number,
@@ -99,13 +99,13 @@ final class DeadLetterCodec {
         return letter;
     }
 
-    static byte[] value(Kept part) {
+    public static byte[] value(Kept part) {
         ByteSink to = new ByteSink(32).varint(part.count());
         at(part.at(), to);
         return to.toArray();
     }
 
-    static Kept kept(long first, byte[] value) {
+    public static Kept kept(long first, byte[] value) {
         ByteSource from = new ByteSource(value);
         Kept part = new Kept(first, from.varint(1, Integer.MAX_VALUE), at(from));
         from.end();

@@ -22,7 +22,7 @@ public final class HeldValues {
     /** Added if the timer's terms follow the born time. */
     private static final int HAS_TERMS = 4;
 
-    static final int MAX_OWNER_BYTES = 255;
+    public static final int MAX_OWNER_BYTES = 255;
 
     private HeldValues() {}
 

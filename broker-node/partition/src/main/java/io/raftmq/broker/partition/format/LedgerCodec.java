@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The bodies of {@link LedgerRecord}s. A tally is its disposition, its distance from the previous one, its length and its count. */
-final class LedgerCodec {
+public final class LedgerCodec {
     private LedgerCodec() {}
 
     /** Writes the body, and returns the record's type. */
@@ -26,7 +26,7 @@ final class LedgerCodec {
         return RecordType.START_LEDGERS;
     }
 
-    static void write(List<Tally> tallies, ByteSink to) {
+    public static void write(List<Tally> tallies, ByteSink to) {
         to.varint(tallies.size());
         long end = 0;
         for (Tally tally : tallies) {
@@ -38,7 +38,7 @@ final class LedgerCodec {
         }
     }
 
-    static List<Tally> tallies(ByteSource from) {
+    public static List<Tally> tallies(ByteSource from) {
         List<Tally> tallies = new ArrayList<>();
         long end = 0;
         for (int left = RecordCodec.number(from); left > 0; left--) {

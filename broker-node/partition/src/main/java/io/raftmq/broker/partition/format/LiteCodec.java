@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The bodies of lite records. A run is its lane, its distance from the previous run's end, and its count. */
-final class LiteCodec {
-    static final int MAX_TEXT_BYTES = 1_024;
+public final class LiteCodec {
+    public static final int MAX_TEXT_BYTES = 1_024;
     private static final List<LiteRecord.Change> CHANGES = List.of(LiteRecord.Change.values());
 
     private LiteCodec() {}
@@ -52,7 +52,7 @@ final class LiteCodec {
         };
     }
 
-    static ByteSink runs(List<LaneRun> runs, ByteSink to) {
+    public static ByteSink runs(List<LaneRun> runs, ByteSink to) {
         long end = 0;
         for (LaneRun run : runs) {
             to.i64(run.lane()).zigzag(run.first() - end).varint(run.count());
@@ -61,7 +61,7 @@ final class LiteCodec {
         return to;
     }
 
-    static List<LaneRun> runs(ByteSource from) {
+    public static List<LaneRun> runs(ByteSource from) {
         List<LaneRun> runs = new ArrayList<>();
         long end = 0;
         while (from.left() > 0) {

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The bodies of {@link ModeRecord}s, field by field in the order of the Java record. */
-final class ModeCodec {
+public final class ModeCodec {
     private static final int MAX_MEMBER_BYTES = 1_024;
     private static final int MAX_METADATA_BYTES = 16_384;
 
@@ -64,14 +64,14 @@ final class ModeCodec {
     }
 
     /** A member's offset; its value in the state has the same form. */
-    static ByteSink write(MemberOffset offset, ByteSink to) {
+    public static ByteSink write(MemberOffset offset, ByteSink to) {
         return to.varint(offset.offset())
                 .varint(offset.resets())
                 .varint(offset.lastMs())
                 .text(offset.metadata());
     }
 
-    static MemberOffset readOffset(ByteSource from) {
+    public static MemberOffset readOffset(ByteSource from) {
         return new MemberOffset(from.varint(), from.varint(), from.varint(), from.text(MAX_METADATA_BYTES));
     }
 

@@ -245,7 +245,7 @@ public final class RecordCodec {
         }
     }
 
-    static int number(ByteSource from) {
+    public static int number(ByteSource from) {
         return from.varint(0, Integer.MAX_VALUE);
     }
 
@@ -259,7 +259,7 @@ public final class RecordCodec {
         throw new UnreadableEntryException("unknown change of visibility " + code);
     }
 
-    static void ranges(List<OffsetRange> ranges, ByteSink to) {
+    public static void ranges(List<OffsetRange> ranges, ByteSink to) {
         long end = 0;
         for (OffsetRange range : ranges) {
             to.zigzag(range.first() - end).varint(range.count());
@@ -267,7 +267,7 @@ public final class RecordCodec {
         }
     }
 
-    static List<OffsetRange> ranges(ByteSource from) {
+    public static List<OffsetRange> ranges(ByteSource from) {
         List<OffsetRange> ranges = new ArrayList<>();
         long end = 0;
         while (from.left() > 0) {

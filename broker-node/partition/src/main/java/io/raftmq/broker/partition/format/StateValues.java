@@ -137,7 +137,7 @@ public final class StateValues {
     }
 
     /** Without its positions, which are optional. */
-    static ByteSink write(CommittedOffset committed, ByteSink to) {
+    public static ByteSink write(CommittedOffset committed, ByteSink to) {
         return to.zigzag(committed.offset())
                 .varint(committed.epoch())
                 .varint(committed.resets())
@@ -153,7 +153,7 @@ public final class StateValues {
         from.end();
     }
 
-    static CommittedOffset readCommitted(ByteSource from) {
+    public static CommittedOffset readCommitted(ByteSource from) {
         return new CommittedOffset(from.zigzag(), from.varint(), from.varint(), from.text(MAX_TEXT));
     }
 

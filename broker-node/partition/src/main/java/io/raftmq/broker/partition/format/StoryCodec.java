@@ -14,7 +14,7 @@ import io.raftmq.broker.partition.model.story.TimerEnd;
 import org.jspecify.annotations.Nullable;
 
 /** The bodies of {@link StoryRecord}s and the values of what is remembered of stories, field by field. */
-final class StoryCodec {
+public final class StoryCodec {
     private static final int NO_REASON = 0;
 
     private StoryCodec() {}
@@ -44,7 +44,7 @@ final class StoryCodec {
         return new Redeliver(group, id, offset, letter);
     }
 
-    static byte[] value(Event event) {
+    public static byte[] value(Event event) {
         ByteSink to = new ByteSink(32)
                 .u8(event.kind().code())
                 .varint(event.count())
@@ -58,7 +58,7 @@ final class StoryCodec {
         return to.toArray();
     }
 
-    static Event event(long first, byte[] value) {
+    public static Event event(long first, byte[] value) {
         ByteSource from = new ByteSource(value);
         int code = from.u8();
         EventKind kind = EventKind.of(code);
@@ -75,7 +75,7 @@ final class StoryCodec {
         return new Event(kind, first, count, timeMs, member, attempt, reason, note);
     }
 
-    static byte[] value(LastFailure failure) {
+    public static byte[] value(LastFailure failure) {
         return new ByteSink(32)
                 .u8(failure.reason().code())
                 .varint(failure.attempt())
@@ -85,7 +85,7 @@ final class StoryCodec {
                 .toArray();
     }
 
-    static LastFailure failure(byte[] value) {
+    public static LastFailure failure(byte[] value) {
         ByteSource from = new ByteSource(value);
         LastFailure failure = new LastFailure(
                 DeadLetterCodec.reason(from.u8()),
@@ -97,21 +97,21 @@ final class StoryCodec {
         return failure;
     }
 
-    static byte[] value(Beginning beginning) {
+    public static byte[] value(Beginning beginning) {
         return new ByteSink(16)
                 .varint(beginning.offset())
                 .varint(beginning.timeMs())
                 .toArray();
     }
 
-    static Beginning beginning(byte[] value) {
+    public static Beginning beginning(byte[] value) {
         ByteSource from = new ByteSource(value);
         Beginning beginning = new Beginning(from.varint(), from.varint());
         from.end();
         return beginning;
     }
 
-    static byte[] value(TimerEnd end) {
+    public static byte[] value(TimerEnd end) {
         return new ByteSink(24)
                 .varint(end.count())
                 .zigzag(end.offset())
@@ -119,7 +119,7 @@ final class StoryCodec {
                 .toArray();
     }
 
-    static TimerEnd timerEnd(long firstId, byte[] value) {
+    public static TimerEnd timerEnd(long firstId, byte[] value) {
         ByteSource from = new ByteSource(value);
         TimerEnd end = new TimerEnd(firstId, from.varint(1, Integer.MAX_VALUE), from.zigzag(), from.varint());
         from.end();

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** The bodies of {@link TierRecord}s. */
-final class TierCodec {
+public final class TierCodec {
     private TierCodec() {}
 
     static int write(TierRecord record, ByteSink to) {
@@ -36,7 +36,7 @@ final class TierCodec {
     }
 
     /** Writes all but the first index, which a row has in its key. */
-    static ByteSink write(Chunk chunk, List<Long> lost, ByteSink to) {
+    public static ByteSink write(Chunk chunk, List<Long> lost, ByteSink to) {
         write(chunk, to).varint(lost.size());
         lost.forEach(to::varint);
         return to;
@@ -51,18 +51,18 @@ final class TierCodec {
                 .i64(chunk.origin().topicUid());
     }
 
-    static void writeRanges(List<EntryRange> ranges, ByteSink to) {
+    public static void writeRanges(List<EntryRange> ranges, ByteSink to) {
         to.varint(ranges.size());
         ranges.forEach(range -> to.varint(range.first()).varint(range.last()));
     }
 
-    static List<EntryRange> ranges(ByteSource from) {
+    public static List<EntryRange> ranges(ByteSource from) {
         EntryRange[] ranges = new EntryRange[from.varint(0, ChunkRow.MAX_LOST)];
         Arrays.setAll(ranges, i -> new EntryRange(from.varint(), from.varint()));
         return List.of(ranges);
     }
 
-    static void write(ArchiveTotals.Boundary boundary, ByteSink to) {
+    public static void write(ArchiveTotals.Boundary boundary, ByteSink to) {
         to.varint(boundary.index()).varint(boundary.offset()).varint(boundary.queuedBytes());
     }
 
@@ -77,7 +77,7 @@ final class TierCodec {
         };
     }
 
-    static Chunk chunk(long firstIndex, ByteSource from) {
+    public static Chunk chunk(long firstIndex, ByteSource from) {
         try {
             return new Chunk(
                     firstIndex,
@@ -91,7 +91,7 @@ final class TierCodec {
         }
     }
 
-    static List<Long> lost(ByteSource from) {
+    public static List<Long> lost(ByteSource from) {
         Long[] indexes = new Long[from.varint(0, ChunkRow.MAX_LOST)];
         for (int i = 0; i < indexes.length; i++) {
             indexes[i] = from.varint();
@@ -99,7 +99,7 @@ final class TierCodec {
         return List.of(indexes);
     }
 
-    static ArchiveTotals.Boundary boundary(ByteSource from) {
+    public static ArchiveTotals.Boundary boundary(ByteSource from) {
         return new ArchiveTotals.Boundary(from.varint(), from.varint(), from.varint());
     }
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The bodies of {@link TransactionRecord}s. Ids follow each other as distances, so neighbours take a byte each. */
-final class TransactionCodec {
+public final class TransactionCodec {
     private static final int MAX_GROUP_BYTES = 1_024;
 
     private TransactionCodec() {}
@@ -48,18 +48,18 @@ final class TransactionCodec {
         };
     }
 
-    static void schedule(CheckSchedule schedule, ByteSink to) {
+    public static void schedule(CheckSchedule schedule, ByteSink to) {
         to.varint(schedule.firstMs())
                 .varint(schedule.intervalMs())
                 .varint(schedule.maxIntervalMs())
                 .varint(schedule.timeoutMs());
     }
 
-    static CheckSchedule schedule(ByteSource from) {
+    public static CheckSchedule schedule(ByteSource from) {
         return new CheckSchedule(from.varint(), from.varint(), from.varint(), from.varint());
     }
 
-    static DecidedBy by(ByteSource from) {
+    public static DecidedBy by(ByteSource from) {
         int code = from.u8();
         DecidedBy by = DecidedBy.of(code);
         if (by == null) {

@@ -14,7 +14,7 @@ public final class QueueScan {
         this.maxEntries = maxEntries;
     }
 
-    boolean takes(QueueEntry entry) {
+    public boolean takes(QueueEntry entry) {
         if (taken > 0 && (taken >= maxEntries || sentOnce.bytesOf(entry) > bytesLeft)) {
             return false;
         }

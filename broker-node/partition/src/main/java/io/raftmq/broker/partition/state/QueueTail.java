@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The newest entries of the queue, kept in memory since nearly all readers are there. */
-final class QueueTail {
+public final class QueueTail {
     private static final int CAPACITY = 512;
 
     private final @Nullable QueueEntry[] ring = new @Nullable QueueEntry[CAPACITY];
@@ -17,14 +17,14 @@ final class QueueTail {
     private long begin;
     private long end;
 
-    void clear() {
+    public void clear() {
         Arrays.fill(ring, null);
         Arrays.fill(traits, null);
         begin = end;
     }
 
     /** Adds the entry after the newest; the oldest makes room. */
-    void add(QueueEntry entry, BatchTraits entryTraits) {
+    public void add(QueueEntry entry, BatchTraits entryTraits) {
         int place = (int) (end++ % CAPACITY);
         ring[place] = entry;
         traits[place] = entry.hasTraits() ? entryTraits : null;
@@ -34,25 +34,25 @@ final class QueueTail {
     }
 
     /** Whether the entry that holds {@code offset} is here. */
-    boolean reaches(long offset) {
+    public boolean reaches(long offset) {
         return begin < end
                 && at(begin).baseOffset() <= offset
                 && offset < at(end - 1).endOffset();
     }
 
     /** The entry that holds {@code offset}, which the tail must reach. */
-    QueueEntry floor(long offset) {
+    public QueueEntry floor(long offset) {
         return at(slot(offset));
     }
 
     /** The traits of the entry that holds {@code offset}, which the tail must reach. */
-    BatchTraits traits(long offset) {
+    public BatchTraits traits(long offset) {
         BatchTraits found = traits[(int) (slot(offset) % CAPACITY)];
         return found == null ? BatchTraits.NONE : found;
     }
 
     /** Appends entries to {@code found} from the one that holds {@code offset}, while {@code scan} takes them. */
-    void scan(long offset, QueueScan scan, List<QueueEntry> found) {
+    public void scan(long offset, QueueScan scan, List<QueueEntry> found) {
         for (long slot = slot(offset); slot < end && scan.takes(at(slot)); slot++) {
             found.add(at(slot));
         }

@@ -36,8 +36,8 @@ class ClassicDeciderTest {
         p.produce(10);
     }
 
-    private ClassicDecider.Now now() {
-        return new ClassicDecider.Now(p.now, leadingMs);
+    private Now now() {
+        return new Now(p.now, leadingMs);
     }
 
     private Decision<ClassicQueue> decide(ClassicAction action, String client, long offset) {
@@ -149,7 +149,11 @@ class ClassicDeciderTest {
                 .setGroup("g")
                 .setClassic(ClassicPull.newBuilder().setOrigin(ClassicOrigin.CLASSIC_KEPT))
                 .build();
-        return p.leader.classic().onArrival(continuing, offset, 1, () -> true, now()).awaited() != null;
+        return p.leader
+                        .classic()
+                        .onArrival(continuing, offset, 1, () -> true, now())
+                        .awaited()
+                != null;
     }
 
     @Test

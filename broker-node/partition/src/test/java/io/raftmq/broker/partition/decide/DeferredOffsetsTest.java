@@ -164,7 +164,7 @@ class DeferredOffsetsTest {
         return p.machine.groups().committed(group).offset();
     }
 
-    private ClassicDecider.Now now() {
-        return new ClassicDecider.Now(p.now, p.now);
+    private Now now() {
+        return new Now(p.now, p.now);
     }
 }

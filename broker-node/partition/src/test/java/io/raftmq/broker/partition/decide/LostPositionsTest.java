@@ -187,7 +187,7 @@ class LostPositionsTest {
         return refused == null ? null : refused.code();
     }
 
-    private ClassicDecider.Now now() {
-        return new ClassicDecider.Now(p.now, 0);
+    private Now now() {
+        return new Now(p.now, 0);
     }
 }

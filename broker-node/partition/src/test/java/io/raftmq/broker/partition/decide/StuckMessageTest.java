@@ -30,7 +30,7 @@ class StuckMessageTest {
                 .setAction(action)
                 .setOffset(offset)
                 .build();
-        return p.committed(p.leader.classic().decide(request, 1, new ClassicDecider.Now(p.now, 0)));
+        return p.committed(p.leader.classic().decide(request, 1, new Now(p.now, 0)));
     }
 
     private ClassicQueue commit(long offset) {

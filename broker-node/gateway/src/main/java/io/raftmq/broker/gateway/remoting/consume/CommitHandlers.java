@@ -24,9 +24,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The committed offsets of consumer groups. */
-final class CommitHandlers {
+public final class CommitHandlers {
     private static final int QUERY_CONSUMER_OFFSET = 14;
-    static final int UPDATE_CONSUMER_OFFSET = 15;
+    public static final int UPDATE_CONSUMER_OFFSET = 15;
     private static final int CLIENT_TIMEOUT_MS = 5_000;
 
     /** Longer than a client waits for a query: old clients take any error response for "no offset", and skip to the end. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A map for each connection, which ends with it. Use a connection's entries on its event loop. Once the node has too many, a
  * connection with more than its share forgets its least recently used one for each that it adds.
  */
-final class ConnectionMemory<K, V> {
+public final class ConnectionMemory<K, V> {
     private static final int MAX_ENTRIES = 65_536;
     private static final int SHARE = 16;
 
@@ -21,7 +21,7 @@ final class ConnectionMemory<K, V> {
     private final AtomicInteger entries = new AtomicInteger();
     private final BiConsumer<K, V> closed;
 
-    ConnectionMemory() {
+    public ConnectionMemory() {
         this((key, value) -> {});
     }
 
@@ -30,13 +30,12 @@ final class ConnectionMemory<K, V> {
         this.closed = closed;
     }
 
-    @Nullable
-    V get(ClientConnection connection, K key) {
+    public @Nullable V get(ClientConnection connection, K key) {
         Map<K, V> own = connections.get(connection);
         return own == null ? null : own.get(key);
     }
 
-    void put(ClientConnection connection, K key, V value) {
+    public void put(ClientConnection connection, K key, V value) {
         if (!connection.isOpen()) {
             return;
         }
@@ -55,7 +54,7 @@ final class ConnectionMemory<K, V> {
         }
     }
 
-    void remove(ClientConnection connection, K key) {
+    public void remove(ClientConnection connection, K key) {
         Map<K, V> own = connections.get(connection);
         if (own != null && own.remove(key) != null) {
             entries.decrementAndGet();

@@ -6,11 +6,11 @@ import io.raftmq.meta.record.FeatureLevel;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Registers the requests of consumers, and the heartbeats of all clients. */
+/** Registers the requests of consumers that pull, and the heartbeats of all clients. */
 public final class ConsumeHandlers {
     private ConsumeHandlers() {}
 
-    public static void register(CommandTable table, GatewayContext context) {
+    public static MembershipHandlers register(CommandTable table, GatewayContext context, PopMode pop) {
         CanaryProperties canaryProperties = new CanaryProperties(context);
         Subscriptions subscriptions = new Subscriptions(
                 context.clients()::members,
@@ -18,16 +18,11 @@ public final class ConsumeHandlers {
                 group -> context.node().api().image().group(group),
                 canaryProperties::of);
         Rebalances rebalances = new Rebalances(context);
-        PopGroups popGroups = new PopGroups(context);
-        GroupReporter reporter = new GroupReporter(context, subscriptions, popGroups);
-        popGroups.onChange(group -> {
+        GroupReporter reporter = new GroupReporter(context, subscriptions, pop);
+        pop.onChange(group -> {
             reporter.membersChanged(group);
             rebalances.membersChanged(group);
         });
-        PopMembers popMembers = new PopMembers(context, popGroups);
-        table.register(PopHandler.CODE, new PopHandler(context, popMembers));
-        new PopAckHandlers(popMembers).register(table);
-        RequestModeHandlers.register(table, context);
         PushGroups pushGroups = new PushGroups(System::nanoTime);
         BooleanSupplier maySplit =
                 () -> context.node().api().image().featureLevel() >= FeatureLevel.MEMBER_SUBSCRIPTIONS;
@@ -51,7 +46,7 @@ public final class ConsumeHandlers {
         SubscriptionVersions versions = new SubscriptionVersions(context.clients());
         StalledResets resets = new StalledResets(rebalances);
         MembershipHandlers membership =
-                new MembershipHandlers(context, queues, unstored, versions, cohorts, popMembers, reporter);
+                new MembershipHandlers(context, queues, unstored, versions, cohorts, pop, reporter);
         membership.register(table);
         VipMembers vipMembers = new VipMembers(context, splits, rebalances);
         CommitHandlers commits = new CommitHandlers(
@@ -61,7 +56,6 @@ public final class ConsumeHandlers {
         new LockHandlers(context, queues, rebalances, readAhead, cohorts, splits, resets).register(table);
         BroadcastOffsets broadcasts = commits.broadcasts();
         OffsetHandlers.register(table, context, broadcasts);
-        AssignmentHandlers.register(table, context, membership, popMembers);
         PullHandler pull = new PullHandler(
                 context,
                 subscriptions,
@@ -73,5 +67,6 @@ public final class ConsumeHandlers {
                 unstored);
         table.register(PullHandler.PULL_MESSAGE, pull);
         table.register(PullHandler.LITE_PULL_MESSAGE, pull);
+        return membership;
     }
 }

@@ -12,13 +12,13 @@ import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.record.FeatureLevel;
 
 /** What every request of a consumer group checks first. */
-final class GroupAccess {
+public final class GroupAccess {
     private static final int MAX_NAME_CHARS = 127;
 
     private GroupAccess() {}
 
     /** Returns the name if the user may act as that group, and it is valid. */
-    static String requireName(Exchange exchange, String group) {
+    public static String requireName(Exchange exchange, String group) {
         exchange.requireGroup(group);
         if (!isValid(group)) {
             throw new RefusedException(
@@ -64,16 +64,16 @@ final class GroupAccess {
     }
 
     /** Clients that leave the assignment to the broker subscribe to these while they pull. They never exist here. */
-    static boolean isPopRetryTopic(String group, String topic) {
+    public static boolean isPopRetryTopic(String group, String topic) {
         return topic.startsWith(SystemTopic.RETRY.of(group) + "_")
                 || topic.startsWith(SystemTopic.RETRY.of(group) + "+");
     }
 
-    static boolean isRetryTopic(String group, String topic) {
+    public static boolean isRetryTopic(String group, String topic) {
         return topic.equals(SystemTopic.RETRY.of(group)) || isPopRetryTopic(group, topic);
     }
 
-    static boolean isPush(Member member) {
+    public static boolean isPush(Member member) {
         return !member.consumer().getConsumeType().equals("CONSUME_ACTIVELY");
     }
 }

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * active site's serving gateway with the lowest id reports them. Consumers never wait for this, so a metadata failover does not affect them.
  * Thread-safe; its state belongs to one event loop.
  */
-final class GroupReporter {
+public final class GroupReporter {
     private static final Logger LOG = LoggerFactory.getLogger(GroupReporter.class);
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration REPORT_COMMITS_EVERY = Duration.ofSeconds(10);
@@ -64,7 +64,7 @@ final class GroupReporter {
 
     private final GatewayContext context;
     private final Subscriptions subscriptions;
-    private final PopGroups popGroups;
+    private final PopMode pop;
     private final EventLoop loop;
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private final Set<List<String>> adding = ConcurrentHashMap.newKeySet();
@@ -82,8 +82,8 @@ final class GroupReporter {
     private long renewEveryNanos = TICK.toNanos();
     private long renewedNanos = System.nanoTime();
 
-    GroupReporter(GatewayContext context, Subscriptions subscriptions, PopGroups popGroups) {
-        this.popGroups = popGroups;
+    GroupReporter(GatewayContext context, Subscriptions subscriptions, PopMode pop) {
+        this.pop = pop;
         this.context = context;
         this.subscriptions = subscriptions;
         this.loop = context.node().loops().next();
@@ -243,7 +243,7 @@ final class GroupReporter {
     }
 
     private RegisterClassicGroupRequest report(String group) {
-        List<Member> members = popGroups.classicMembers(group);
+        List<Member> members = pop.classicMembers(group);
         int level = context.node().api().image().featureLevel();
         SortedMap<String, String> filters = new TreeMap<>();
         Subscriptions.newestFirst(members)
@@ -278,13 +278,13 @@ final class GroupReporter {
         return request.build();
     }
 
-    static boolean isTopicName(String topic) {
+    public static boolean isTopicName(String topic) {
         return topic.length() <= SystemTopic.maxChars(topic)
                 && TOPIC.matcher(topic).matches();
     }
 
     /** A client id as the metadata accepts it. */
-    static String memberName(String clientId) {
+    public static String memberName(String clientId) {
         return NOT_ASCII.matcher(clientId).replaceAll("?");
     }
 

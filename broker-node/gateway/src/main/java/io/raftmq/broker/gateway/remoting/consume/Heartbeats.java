@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Reads the body of a heartbeat. Lists are sorted and subscription versions left out, so that an unchanged client compares equal. */
-final class Heartbeats {
+public final class Heartbeats {
     private static final int MAX_NAME = 255;
 
     // The constants of three enums, in the order of their numbers.
@@ -89,7 +89,7 @@ final class Heartbeats {
         return text;
     }
 
-    static GatewaySubscription subscription(JsonNode data) {
+    public static GatewaySubscription subscription(JsonNode data) {
         return GatewaySubscription.newBuilder()
                 .setTopic(name(data, "topic"))
                 .setType(data.path("expressionType").asText(Selector.TAG))
@@ -97,7 +97,7 @@ final class Heartbeats {
                 .build();
     }
 
-    static String name(JsonNode object, String field) {
+    public static String name(JsonNode object, String field) {
         String name = object.path(field).asText("");
         if (name.isEmpty() || name.length() > MAX_NAME) {
             throw new RefusedException(

@@ -25,10 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Heartbeats, and the member lists from which consumers divide a topic's queues among themselves. */
-final class MembershipHandlers {
+public final class MembershipHandlers {
     private static final int HEART_BEAT = 34;
     private static final int UNREGISTER_CLIENT = 35;
-    static final int GET_CONSUMER_LIST_BY_GROUP = 38;
+    public static final int GET_CONSUMER_LIST_BY_GROUP = 38;
 
     /** Below the 3 s that a client waits for the response. */
     private static final int AWAIT_COMMITS_MS = 2_500;
@@ -39,7 +39,7 @@ final class MembershipHandlers {
     private final UnstoredCommits unstored;
     private final SubscriptionVersions versions;
     private final Cohorts cohorts;
-    private final PopMembers pop;
+    private final PopMode pop;
     private final GroupReporter groups;
     private final RefusalReporter reporter;
     private final DuplicateIds duplicates;
@@ -51,7 +51,7 @@ final class MembershipHandlers {
             UnstoredCommits unstored,
             SubscriptionVersions versions,
             Cohorts cohorts,
-            PopMembers pop,
+            PopMode pop,
             GroupReporter groups) {
         this.groups = groups;
         this.pop = pop;
@@ -167,8 +167,8 @@ final class MembershipHandlers {
     }
 
     /** Sorted. After an error a client keeps its queues, whereas a short list would give a queue two owners. */
-    List<String> memberIds(Exchange exchange, String group, String asker) {
-        if (!pop.groups().allPop(GroupAccess.requireName(exchange, group))) {
+    public List<String> memberIds(Exchange exchange, String group, String asker) {
+        if (!pop.allPop(GroupAccess.requireName(exchange, group))) {
             GroupAccess.require(exchange, group);
         }
         if (!context.nodes().hasHeardFromAll()) {

@@ -1,5 +1,6 @@
 package io.raftmq.broker.gateway.remoting.consume;
 
+import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
@@ -13,10 +14,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Finds the {@link PopMember} of a request, and ties its life to the client's. Call it on the request's event loop. */
-final class PopMembers {
+final class PopMembers implements PopMode {
     /** Below the 3 s that a client waits for a response. */
     private static final int MAX_WAIT_MS = 2_500;
 
@@ -35,6 +37,21 @@ final class PopMembers {
 
     PopGroups groups() {
         return groups;
+    }
+
+    @Override
+    public void onChange(Consumer<String> changed) {
+        groups.onChange(changed);
+    }
+
+    @Override
+    public boolean allPop(String group) {
+        return groups.allPop(group);
+    }
+
+    @Override
+    public List<Member> classicMembers(String group) {
+        return groups.classicMembers(group);
     }
 
     static void requireLevel(Exchange exchange) {
@@ -76,7 +93,8 @@ final class PopMembers {
     }
 
     /** A heartbeat's consumer, with what this node adds to it. */
-    GatewayConsumer annotate(Exchange exchange, GatewayConsumer consumer) {
+    @Override
+    public GatewayConsumer annotate(Exchange exchange, GatewayConsumer consumer) {
         Key key = new Key(consumer.getGroup(), exchange.userName());
         PopMember member = members.get(exchange.connection(), key);
         if (member != null && member.isOutdated()) {
@@ -93,7 +111,8 @@ final class PopMembers {
     }
 
     /** A consumer's {@code start()} and {@code subscribe()} wait for their heartbeat, so its filters apply once they return. */
-    CompletableFuture<?> heard(Exchange exchange, Collection<GatewayConsumer> consumers) {
+    @Override
+    public CompletableFuture<?> heard(Exchange exchange, Collection<GatewayConsumer> consumers) {
         List<CompletableFuture<?>> joins = new ArrayList<>();
         for (GatewayConsumer consumer : consumers) {
             if (groups.refresh(consumer.getGroup()) != PopGroups.Phase.PULL) {
@@ -116,7 +135,8 @@ final class PopMembers {
         return groups.refresh(group);
     }
 
-    CompletableFuture<?> unregister(Exchange exchange, String group) {
+    @Override
+    public CompletableFuture<?> unregister(Exchange exchange, String group) {
         PopMember member = members.get(exchange.connection(), new Key(group, exchange.userName()));
         return member == null ? CompletableFuture.completedFuture(true) : awaitBriefly(exchange, member.unregister());
     }

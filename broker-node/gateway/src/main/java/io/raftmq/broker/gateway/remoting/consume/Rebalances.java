@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Tells consumers to rebalance. Otherwise they would do so only every 20 s. Thread-safe; its state belongs to one event loop. */
-final class Rebalances {
+public final class Rebalances {
     private static final int NOTIFY_CONSUMER_IDS_CHANGED = 40;
     private static final Duration WATCH_TOPICS = Duration.ofMillis(250);
 
@@ -149,7 +149,7 @@ final class Rebalances {
                 .forEach(connection -> connection.sendOneWay(notice(group)));
     }
 
-    static Command notice(String group) {
+    public static Command notice(String group) {
         return Command.request(NOTIFY_CONSUMER_IDS_CHANGED, Map.of("consumerGroup", group));
     }
 

@@ -13,21 +13,21 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Asks a consumer for the state that its requests do not show. */
-final class RunningInfo {
+public final class RunningInfo {
     private static final int GET_CONSUMER_RUNNING_INFO = 307;
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
 
     private RunningInfo() {}
 
-    static CompletableFuture<Command> ask(ClientConnection connection, String group) {
+    public static CompletableFuture<Command> ask(ClientConnection connection, String group) {
         return ask(connection, group, ASK_TIMEOUT);
     }
 
-    static CompletableFuture<Command> ask(ClientConnection connection, String group, Duration timeout) {
+    public static CompletableFuture<Command> ask(ClientConnection connection, String group, Duration timeout) {
         return connection.send(request(group, connection.clientId()), timeout);
     }
 
-    static CompletableFuture<Command> ask(ClientRelay relay, ClientDirectory.Member member) {
+    public static CompletableFuture<Command> ask(ClientRelay relay, ClientDirectory.Member member) {
         return relay.send(member, request(member.consumer().getGroup(), member.id()), ASK_TIMEOUT);
     }
 

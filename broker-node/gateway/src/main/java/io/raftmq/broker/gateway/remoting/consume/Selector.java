@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A subscription's expression as a native filter. Two selectors are equal if their filters are. Immutable. */
-final class Selector {
-    static final String TAG = "TAG";
+public final class Selector {
+    public static final String TAG = "TAG";
 
     private static final String SQL = "SQL92";
     private static final int CACHED = 256;
@@ -39,16 +39,16 @@ final class Selector {
     }
 
     /** @throws RefusedException if the expression does not compile */
-    static Selector of(String type, String expression) {
+    public static Selector of(String type, String expression) {
         return CACHE.computeIfAbsent(List.of(type, expression), key -> compile(type, expression));
     }
 
-    static Selector of(GatewaySubscription subscription) {
+    public static Selector of(GatewaySubscription subscription) {
         return of(subscription.getType(), subscription.getExpression());
     }
 
     /** Empty if the expression does not compile. Its client learns that from its pulls. */
-    static Optional<Selector> ifValid(GatewaySubscription subscription) {
+    public static Optional<Selector> ifValid(GatewaySubscription subscription) {
         try {
             return Optional.of(of(subscription));
         } catch (RefusedException e) {
@@ -80,7 +80,7 @@ final class Selector {
     }
 
     /** The narrowest native filter that passes all matching messages. */
-    String nativeFilter() {
+    public String nativeFilter() {
         return fitsNative() ? text : FilterSyntax.ALL;
     }
 

@@ -142,7 +142,9 @@ final class ModelGateway {
 
     void commit(ModelConsumer client, long offset) {
         Connection connection = connection(client);
-        ClassicAction action = client.isPush() || fault == Fault.SEEKS_ONLY_ADVANCE ? ClassicAction.CLASSIC_ADVANCE : ClassicAction.CLASSIC_SEEK;
+        ClassicAction action = client.isPush() || fault == Fault.SEEKS_ONLY_ADVANCE
+                ? ClassicAction.CLASSIC_ADVANCE
+                : ClassicAction.CLASSIC_SEEK;
         var commit = offsetRequest(
                         client, fault == Fault.COMMITS_OVERRIDE_RESETS ? ClassicAction.CLASSIC_OVERWRITE : action)
                 .setOffset(offset)

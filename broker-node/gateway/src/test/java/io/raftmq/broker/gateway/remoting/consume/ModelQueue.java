@@ -5,6 +5,7 @@ import io.raftmq.broker.partition.TestBatches;
 import io.raftmq.broker.partition.TestPartition;
 import io.raftmq.broker.partition.decide.ClassicDecider;
 import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.Now;
 import io.raftmq.broker.partition.decide.UnsearchedRange;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
@@ -160,7 +161,11 @@ final class ModelQueue {
         CommittedOffset stored = partition.machine.groups().committed(GROUP);
         long firstLost = stored == null
                 ? Long.MAX_VALUE
-                : ClassicQueue.of(stored).marks().sendBacks().firstOffset(isLost).orElse(Long.MAX_VALUE);
+                : ClassicQueue.of(stored)
+                        .marks()
+                        .sendBacks()
+                        .firstOffset(isLost)
+                        .orElse(Long.MAX_VALUE);
         Map<String, Long> rewind = firstLost < committed() ? Map.of(GROUP, firstLost) : Map.of();
         partition.term += PartitionJumps.TERMS;
         partition.commit(PartitionJumps.entry(true, true, rewind, 0), partition.term);
@@ -248,8 +253,8 @@ final class ModelQueue {
         searches.clear();
     }
 
-    private ClassicDecider.Now now() {
-        return new ClassicDecider.Now(partition.now, leadingMs);
+    private Now now() {
+        return new Now(partition.now, leadingMs);
     }
 
     @Override

@@ -39,7 +39,8 @@ final class ModelRetries {
 
     Loss recover(int lostCopies) {
         end = Math.max(0, end - lostCopies);
-        Loss loss = new Loss(new Copy(cluster++, end), List.copyOf(waiting.tailMap(end).values()));
+        Loss loss = new Loss(
+                new Copy(cluster++, end), List.copyOf(waiting.tailMap(end).values()));
         waiting.clear();
         return loss;
     }
