@@ -16,7 +16,7 @@ final class Constants {
      * Returns a number, or a duration in milliseconds.
      *
      * @param path a class and a chain of fields, such as {@code TransactionLimits.DEFAULT.maxOpen}. An ambiguous class is
-     *     preceded by the end of its package, as in {@code decide/Checks}
+     *     preceded by the end of its package, as in {@code decide/common/Checks}
      */
     static long number(String path) {
         String[] names = path.split("\\.", -1);

@@ -154,25 +154,25 @@ final class PlantedBugs {
                     REPLICAS_DIFFER + "|no gap"),
             partition(
                     "an answer is told before the commit",
-                    "decide.ProposedEntry",
+                    "decide.common.ProposedEntry",
                     "listeners.add(listener);",
                     "listener.accept(Outcome.APPLIED);",
                     FALSE_ANSWER + "|was stored at .* and at"),
             partition(
                     "a failure is told as success",
-                    "decide.Pipeline",
+                    "decide.common.Pipeline",
                     "settle(inFlight.removeLast(), Outcome.WITHOUT_EFFECT);",
                     "settle(inFlight.removeLast(), Outcome.APPLIED);",
                     FALSE_ANSWER),
             partition(
                     "what was lost with a leader is told as stored",
-                    "decide.Pipeline",
+                    "decide.common.Pipeline",
                     "settle(inFlight.remove(), Outcome.UNKNOWN);",
                     "settle(inFlight.remove(), Outcome.APPLIED);",
                     FALSE_ANSWER),
             partition(
                     "the leader's view outlives a failed proposal",
-                    "decide.Pipeline",
+                    "decide.common.Pipeline",
                     "leasesLost = leases(); view = PartitionState.ahead(applied, limits);",
                     "leasesLost = leases();",
                     NOT_AS_DECIDED),
@@ -215,7 +215,7 @@ final class PlantedBugs {
                     "epoch \\d+ commits after"),
             partition(
                     "a repeated batch is stored again",
-                    "decide.ProduceDecider",
+                    "decide.produce.ProduceDecider",
                     "header.firstSequence() == producer.nextSequence()",
                     "header.firstSequence() <= producer.nextSequence()",
                     "is stored twice|was stored at .* and at"),

@@ -1,10 +1,10 @@
 package io.raftmq.broker.partition;
 
 import io.raftmq.broker.partition.decide.PartitionLeader;
-import io.raftmq.broker.partition.decide.Pipeline;
-import io.raftmq.broker.partition.decide.ProposedEntry;
-import io.raftmq.broker.partition.decide.QueueReaders;
 import io.raftmq.broker.partition.decide.TailAllowance;
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.QueueReaders;
 import io.raftmq.broker.partition.format.EntryReader;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;

@@ -4,7 +4,7 @@ import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.decide.MemberDecider;
-import io.raftmq.broker.partition.decide.Now;
+import io.raftmq.broker.partition.decide.common.Now;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.client.wire.ErrorCode;

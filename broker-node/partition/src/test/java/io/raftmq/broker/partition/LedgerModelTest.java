@@ -4,8 +4,8 @@ import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.filter.Screen;
-import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Sifting;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;

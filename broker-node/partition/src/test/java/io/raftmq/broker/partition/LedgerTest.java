@@ -4,7 +4,7 @@ import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftmq.broker.partition.decide.Now;
+import io.raftmq.broker.partition.decide.common.Now;
 import io.raftmq.broker.partition.format.EntryBuilder;
 import io.raftmq.broker.partition.format.LaneRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;

@@ -5,9 +5,9 @@ import static io.raftmq.client.wire.proto.SyncLiteRequest.Action.ADD;
 import static io.raftmq.client.wire.proto.SyncLiteRequest.Action.REMOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.LimitMeter;
-import io.raftmq.broker.partition.decide.Now;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Now;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.group.LaneCounts;

@@ -9,7 +9,7 @@ import static io.raftmq.client.wire.proto.SyncLiteRequest.Action.REMOVE_ALL;
 import static io.raftmq.client.wire.proto.SyncLiteRequest.Action.REPLACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.result.ExpiredMember;

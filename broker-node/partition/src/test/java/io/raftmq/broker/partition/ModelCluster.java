@@ -3,7 +3,7 @@ package io.raftmq.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.decide.PartitionLeader;
-import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.format.StateValues;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;

@@ -2,8 +2,8 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Outcome;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.AcquireRequest;

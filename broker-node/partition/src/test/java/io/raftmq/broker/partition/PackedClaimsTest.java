@@ -2,8 +2,8 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
 import io.raftmq.broker.partition.model.claim.KeyClaim;

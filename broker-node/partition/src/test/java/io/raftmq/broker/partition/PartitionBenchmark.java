@@ -1,6 +1,6 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.QueueEntry;
 import java.util.List;

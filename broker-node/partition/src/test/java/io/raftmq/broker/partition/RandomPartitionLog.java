@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.Now;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Now;
 import io.raftmq.broker.partition.format.EntryBuilder;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.CheckedBatch;

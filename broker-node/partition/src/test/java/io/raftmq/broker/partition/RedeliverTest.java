@@ -3,7 +3,7 @@ package io.raftmq.broker.partition;
 import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.query.Place;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.raftmq.broker.partition.decide.Now;
+import io.raftmq.broker.partition.decide.common.Now;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.format.RecordSamples;
 import io.raftmq.broker.partition.model.QueueEntry;

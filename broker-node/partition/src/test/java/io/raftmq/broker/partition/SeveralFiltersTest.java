@@ -3,8 +3,8 @@ package io.raftmq.broker.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.filter.Screen;
-import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.Sifting;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.group.SharedProgress;
 import io.raftmq.broker.partition.result.Received;

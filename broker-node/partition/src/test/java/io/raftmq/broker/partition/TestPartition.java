@@ -2,10 +2,10 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.Outcome;
 import io.raftmq.broker.partition.decide.PartitionLeader;
-import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Outcome;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.result.Received;

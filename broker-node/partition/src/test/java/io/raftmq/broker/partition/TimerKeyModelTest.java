@@ -2,9 +2,9 @@ package io.raftmq.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.FiredTimers;
-import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
+import io.raftmq.broker.partition.decide.produce.FiredTimers;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.query.PendingTimer;

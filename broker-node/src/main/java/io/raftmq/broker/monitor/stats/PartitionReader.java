@@ -2,7 +2,7 @@ package io.raftmq.broker.monitor.stats;
 
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.decide.LimitMeter;
-import io.raftmq.broker.partition.decide.QueueReaders.Holding;
+import io.raftmq.broker.partition.decide.common.QueueReaders.Holding;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.Run;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.replica.disk;
 
 import io.raftmq.broker.api.Failures;
-import io.raftmq.broker.partition.decide.StateRoom;
+import io.raftmq.broker.partition.decide.produce.StateRoom;
 import io.raftmq.broker.replica.archive.TierStore;
 import io.raftmq.broker.replica.host.ByteBudget;
 import io.raftmq.broker.replica.host.DiskWatch;

@@ -2,9 +2,9 @@ package io.raftmq.broker.replica.runtime;
 
 import io.raftmq.broker.metrics.TimerCounters;
 import io.raftmq.broker.partition.decide.CarryPlan;
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.Outcome;
-import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Outcome;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.broker.replica.read.ArchiveReads;
 import java.nio.ByteBuffer;

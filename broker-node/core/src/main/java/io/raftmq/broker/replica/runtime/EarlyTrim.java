@@ -2,8 +2,8 @@ package io.raftmq.broker.replica.runtime;
 
 import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.partition.PartitionMachine;
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Outcome;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.result.Trimmed;
 import java.util.Map;

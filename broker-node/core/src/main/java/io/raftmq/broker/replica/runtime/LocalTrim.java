@@ -1,7 +1,7 @@
 package io.raftmq.broker.replica.runtime;
 
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Outcome;
 
 /** Frees the local copies of archived entries below a Raft index, for lack of disk space. It deletes no message. */
 public record LocalTrim(long belowIndex) {

@@ -4,7 +4,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.metrics.BrokerCounters;
-import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.StateSizes;
 import io.raftmq.broker.partition.model.group.LaneCounts;

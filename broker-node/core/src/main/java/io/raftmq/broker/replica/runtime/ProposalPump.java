@@ -1,7 +1,7 @@
 package io.raftmq.broker.replica.runtime;
 
 import io.raftmq.broker.partition.decide.PartitionLeader;
-import io.raftmq.broker.partition.decide.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.store.Proposal;
 import io.raftmq.store.RaftGroup;
 

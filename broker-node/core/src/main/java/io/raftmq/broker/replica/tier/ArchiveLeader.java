@@ -1,7 +1,7 @@
 package io.raftmq.broker.replica.tier;
 
-import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.TierDecider;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.store.GroupId;
 import java.util.function.BiFunction;

@@ -1,8 +1,8 @@
 package io.raftmq.broker.replica.tier;
 
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.Outcome;
 import io.raftmq.broker.partition.decide.TierDecider;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Outcome;
 import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.replica.tier;
 
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Outcome;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.query.Archive;
 import io.raftmq.broker.replica.archive.TierStore;

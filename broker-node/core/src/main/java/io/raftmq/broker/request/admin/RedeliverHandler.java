@@ -2,7 +2,7 @@ package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.metrics.StoryCounters;
-import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;

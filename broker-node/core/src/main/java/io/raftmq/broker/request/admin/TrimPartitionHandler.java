@@ -1,8 +1,8 @@
 package io.raftmq.broker.request.admin;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Outcome;
 import io.raftmq.broker.replica.runtime.Audience;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;

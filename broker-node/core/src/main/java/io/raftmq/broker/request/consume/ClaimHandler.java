@@ -2,7 +2,7 @@ package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.metrics.ClaimCounters;
-import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.claim.ClaimRules.Verdict;
 import io.raftmq.broker.partition.result.ClaimAnswer;
 import io.raftmq.broker.replica.disk.SendGate;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.partition.decide.ClassicDecider;
+import io.raftmq.broker.partition.decide.classic.ClassicDecider;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.partition.decide.QueueReaders.Holding;
+import io.raftmq.broker.partition.decide.common.QueueReaders.Holding;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.story.Event;

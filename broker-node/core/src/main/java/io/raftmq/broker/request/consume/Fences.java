@@ -1,7 +1,7 @@
 package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.query.GroupStandings;

@@ -3,7 +3,7 @@ package io.raftmq.broker.request.consume;
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.partition.PartitionMachine;
-import io.raftmq.broker.partition.decide.OffsetReads;
+import io.raftmq.broker.partition.decide.common.OffsetReads;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Tally;

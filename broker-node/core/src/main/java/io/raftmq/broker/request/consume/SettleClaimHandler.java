@@ -2,7 +2,7 @@ package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.metrics.ClaimCounters;
-import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.broker.request.common.PartitionLookup;

@@ -2,8 +2,8 @@ package io.raftmq.broker.request.consume;
 
 import io.raftmq.broker.filter.Filter;
 import io.raftmq.broker.filter.SubscribedFilters;
-import io.raftmq.broker.partition.decide.SplitGroups;
-import io.raftmq.broker.partition.decide.UnsearchedRange;
+import io.raftmq.broker.partition.decide.classic.SplitGroups;
+import io.raftmq.broker.partition.decide.classic.UnsearchedRange;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.replica.read.Sifted;
 import io.raftmq.broker.replica.runtime.LeaderContext;

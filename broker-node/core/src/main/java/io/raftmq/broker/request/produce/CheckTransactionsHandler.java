@@ -2,8 +2,8 @@ package io.raftmq.broker.request.produce;
 
 import io.raftmq.broker.api.Call;
 import io.raftmq.broker.metrics.TransactionCounters;
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.Outcome;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Outcome;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.result.HalfMessage;

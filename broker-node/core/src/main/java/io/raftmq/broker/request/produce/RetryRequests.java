@@ -2,8 +2,8 @@ package io.raftmq.broker.request.produce;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftmq.broker.api.Call;
-import io.raftmq.broker.partition.decide.Decision;
-import io.raftmq.broker.partition.decide.RetryKeyDecider;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.produce.RetryKeyDecider;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.request.common.InvalidRequestException;

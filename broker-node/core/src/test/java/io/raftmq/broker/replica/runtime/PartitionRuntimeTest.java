@@ -10,7 +10,7 @@ import io.raftmq.broker.metrics.BrokerCounters;
 import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.broker.partition.HeldBatches;
-import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.format.EntryBuilder;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.CheckedBatch;

@@ -3,8 +3,8 @@ package io.raftmq.broker.replica.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.TestPartition;
-import io.raftmq.broker.partition.decide.Decision;
 import io.raftmq.broker.partition.decide.TierDecider;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.query.Archive;

@@ -1,5 +1,8 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.format.HeldRecord.DropBodies;
 import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.broker.partition.model.held.BodyId;

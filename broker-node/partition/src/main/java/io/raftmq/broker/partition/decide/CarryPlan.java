@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.model.held.Body;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.format.HeldRecord;
 import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.broker.partition.query.Archive;

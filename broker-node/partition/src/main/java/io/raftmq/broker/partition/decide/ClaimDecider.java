@@ -1,5 +1,11 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Checks;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
+import io.raftmq.broker.partition.decide.produce.KeyExpiryDecider;
+import io.raftmq.broker.partition.decide.produce.StateRoom;
 import io.raftmq.broker.partition.format.ClaimRecord.DropClaims;
 import io.raftmq.broker.partition.format.ClaimRecord.PackClaim;
 import io.raftmq.broker.partition.format.ClaimRecord.PutClaim;

@@ -1,5 +1,10 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Checks;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.GroupOpener;
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Bury;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Death;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Drop;

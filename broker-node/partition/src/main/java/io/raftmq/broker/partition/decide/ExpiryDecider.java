@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.format.LaneRecord.Expire;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.deadletter.DeadReason;

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.format.PartitionRecord.ChangeVisibility;
 import io.raftmq.broker.partition.format.PartitionRecord.ChangeVisibility.Why;
 import io.raftmq.broker.partition.format.PartitionRecord.Fail;

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.SegmentList;
 import io.raftmq.broker.partition.model.Delivery;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;

@@ -1,6 +1,10 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.decide.FailureDecider.Failure;
+import io.raftmq.broker.partition.decide.common.Checks;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.GroupOpener;
+import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.format.LaneRecord.DeferAck;
 import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord;

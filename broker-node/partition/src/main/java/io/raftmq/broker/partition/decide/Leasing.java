@@ -1,5 +1,8 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.SegmentList;
 import io.raftmq.broker.partition.format.EntryFormat;
 import io.raftmq.broker.partition.format.LaneRecord.Advance;
 import io.raftmq.broker.partition.format.PartitionRecord.Lease;

@@ -1,5 +1,8 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Checks;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.format.LiteRecord;
 import io.raftmq.broker.partition.format.LiteRecord.MoveLite;
 import io.raftmq.broker.partition.format.LiteRecord.SubscribeLite;

@@ -1,5 +1,8 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.GroupOpener;
+import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.format.LiteRecord.OpenLite;
 import io.raftmq.broker.partition.format.LiteRecord.StartLite;
 import io.raftmq.broker.partition.format.PartitionRecord.StartShared;

@@ -1,5 +1,9 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Checks;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.SegmentList;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.Delivery;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.format.LiteRecord;
 import io.raftmq.broker.partition.format.LiteRecord.SubscribeLite;
 import io.raftmq.broker.partition.model.deadletter.DeadReason;

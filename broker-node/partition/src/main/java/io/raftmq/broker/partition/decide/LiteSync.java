@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Checks;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.format.LiteRecord;
 import io.raftmq.broker.partition.format.LiteRecord.SubscribeLite;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;

@@ -1,6 +1,12 @@
 package io.raftmq.broker.partition.decide;
 
-import io.raftmq.broker.partition.decide.OffsetReads.Committer;
+import io.raftmq.broker.partition.decide.common.Checks;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.GroupOpener;
+import io.raftmq.broker.partition.decide.common.OffsetReads;
+import io.raftmq.broker.partition.decide.common.OffsetReads.Committer;
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.format.ModeRecord.Acquire;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.format.PartitionRecord.DeleteGroup;

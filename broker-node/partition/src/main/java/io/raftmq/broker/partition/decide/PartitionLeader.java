@@ -1,5 +1,24 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.classic.ClassicDecider;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.DeferredOffsets;
+import io.raftmq.broker.partition.decide.common.EvictionDecider;
+import io.raftmq.broker.partition.decide.common.GroupOpener;
+import io.raftmq.broker.partition.decide.common.LimitWarnings;
+import io.raftmq.broker.partition.decide.common.OffsetReads;
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.Retiming;
+import io.raftmq.broker.partition.decide.produce.BacklogGate;
+import io.raftmq.broker.partition.decide.produce.FiredTimers;
+import io.raftmq.broker.partition.decide.produce.HalfDecider;
+import io.raftmq.broker.partition.decide.produce.KeyExpiryDecider;
+import io.raftmq.broker.partition.decide.produce.ProduceDecider;
+import io.raftmq.broker.partition.decide.produce.RetryKeyDecider;
+import io.raftmq.broker.partition.decide.produce.SendTerms;
+import io.raftmq.broker.partition.decide.produce.StateRoom;
+import io.raftmq.broker.partition.decide.produce.TimerDecider;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.ProducerState;
 import io.raftmq.broker.partition.model.Retention;

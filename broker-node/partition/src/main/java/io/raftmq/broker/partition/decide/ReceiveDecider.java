@@ -1,5 +1,12 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Checks;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.GroupOpener;
+import io.raftmq.broker.partition.decide.common.LimitWarnings;
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.ProposedEntry;
+import io.raftmq.broker.partition.decide.common.SegmentList;
 import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.RaiseSubscription;
 import io.raftmq.broker.partition.format.PartitionRecord.StartShared;

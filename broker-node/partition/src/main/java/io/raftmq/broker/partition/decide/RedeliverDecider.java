@@ -1,5 +1,9 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Checks;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.GroupOpener;
+import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Keep;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Letter;
 import io.raftmq.broker.partition.format.LedgerRecord;

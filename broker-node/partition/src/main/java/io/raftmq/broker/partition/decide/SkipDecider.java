@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.SegmentList;
 import io.raftmq.broker.partition.format.LaneRecord.Advance;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.QueueEntry;

@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.format.SpillRecord.ReleaseDiscarded;
 import io.raftmq.broker.partition.format.SpillRecord.Spill;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;

@@ -1,5 +1,10 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.classic.OffsetTakeover;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.DeferredOffsets;
+import io.raftmq.broker.partition.decide.common.GroupOpener;
+import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.format.PartitionRecord.StartShared;

@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.format.TierRecord;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;

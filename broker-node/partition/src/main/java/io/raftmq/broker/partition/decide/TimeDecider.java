@@ -1,5 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Pipeline;
+import io.raftmq.broker.partition.decide.common.Retiming;
 import io.raftmq.broker.partition.format.PartitionRecord;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.held.HeldRun;

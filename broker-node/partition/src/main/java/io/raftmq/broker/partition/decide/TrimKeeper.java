@@ -1,5 +1,6 @@
 package io.raftmq.broker.partition.decide;
 
+import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.format.DeadLetterRecord.Keep;
 import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.model.DeadLetterNames;

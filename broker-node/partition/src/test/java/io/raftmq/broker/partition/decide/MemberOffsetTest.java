@@ -3,6 +3,8 @@ package io.raftmq.broker.partition.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.TestPartition;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Outcome;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.client.wire.ErrorCode;

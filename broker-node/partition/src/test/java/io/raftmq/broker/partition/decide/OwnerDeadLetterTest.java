@@ -3,6 +3,7 @@ package io.raftmq.broker.partition.decide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.TestPartition;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.deadletter.DeadReason;

@@ -4,8 +4,10 @@ import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.TestPartition;
-import io.raftmq.broker.partition.decide.QueueReaders.Holding;
 import io.raftmq.broker.partition.decide.StuckMessageDecider.NextWanted;
+import io.raftmq.broker.partition.decide.common.Decision;
+import io.raftmq.broker.partition.decide.common.Now;
+import io.raftmq.broker.partition.decide.common.QueueReaders.Holding;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.client.wire.ErrorCode;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.TestBatches;
 import io.raftmq.broker.partition.TestPartition;
-import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.CheckedBatch;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.held.HeldAccess;

@@ -2,7 +2,7 @@ package io.raftmq.broker.partition.model;
 
 import io.raftmq.broker.partition.TestBatches;
 import io.raftmq.broker.partition.TestPartition;
-import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.result.Produced;
 import io.raftmq.client.wire.BatchHeader;
 import java.nio.ByteBuffer;

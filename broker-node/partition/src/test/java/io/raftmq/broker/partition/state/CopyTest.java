@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.TestPartition;
 import io.raftmq.broker.partition.TestState;
-import io.raftmq.broker.partition.decide.Decision;
+import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.SharedProgress;

@@ -3,7 +3,7 @@ package io.raftmq.broker.gateway.remoting.consume;
 import io.raftmq.broker.gateway.remoting.consume.ModelConsumer.Kind;
 import io.raftmq.broker.gateway.remoting.consume.ModelGateway.Fault;
 import io.raftmq.broker.gateway.remoting.consume.ModelQueue.Message;
-import io.raftmq.broker.partition.decide.ClassicDecider;
+import io.raftmq.broker.partition.decide.classic.ClassicDecider;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;

@@ -1,0 +1,174 @@
+package io.raftmq.broker.partition.decide.classic;
+
+import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.client.wire.proto.ClassicFilters;
+import io.raftmq.client.wire.proto.ClassicPull;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+
+/**
+ * A position for each filter of a classic group whose members read one queue side by side. They are only in the leader's
+ * memory. The stored offset is the lowest position, so all filters can continue from there under a new leader.
+ */
+final class FilterPositions {
+    private static final int MAX_ENTRIES = 1_024;
+    private static final long SEARCH_EVERY_MS = 1_000;
+
+    /** A push consumer commits past unmatched messages itself, unless it has not pulled for so long. */
+    private static final long ABSENT_AFTER_MS = 3_000;
+
+    private static final class Position {
+        long offset = -1;
+        /** The filter matches nothing from here to the offset. */
+        long unmatchedFrom = -1;
+        /** The offset of the last match that a search has found. */
+        long match = -1;
+        /** The lowest offset that was pulled since the last reader began. */
+        long firstPulled;
+
+        long nextSearchMs;
+    }
+
+    private final Map<Long, Position> positions = new HashMap<>();
+
+    /** The filter of each client that began at its filter's position. Any other may have passed over wanted messages. */
+    private final Map<String, Long> readers = new HashMap<>();
+
+    private ClassicQueue stored;
+
+    /** The client that last committed, if the split was over by then. */
+    private String soleReader = "";
+
+    FilterPositions(ClassicQueue stored) {
+        this.stored = stored;
+    }
+
+    /** Starts all filters again from the stored offset if a reset or a tool has moved it back. */
+    void follow(ClassicQueue queue) {
+        if (queue.resets() != stored.resets()
+                || queue.offset() < stored.offset()
+                || positions.size() + readers.size() > MAX_ENTRIES) {
+            positions.clear();
+            readers.clear();
+        }
+        stored = queue;
+    }
+
+    long of(long filter) {
+        Position position = positions.get(filter);
+        return position == null ? stored.offset() : Math.max(stored.offset(), position.offset);
+    }
+
+    private long unmatchedFrom(long filter) {
+        Position position = positions.get(filter);
+        return position == null || position.offset < stored.offset() ? stored.offset() : position.unmatchedFrom;
+    }
+
+    private Position position(long filter) {
+        return positions.computeIfAbsent(filter, absent -> new Position());
+    }
+
+    /** Whether a client may begin there. A search can have moved the position since the client asked for it. */
+    boolean isAt(long filter, long offset, long logStart) {
+        return offset >= Math.max(unmatchedFrom(filter), logStart) && offset <= Math.max(of(filter), logStart);
+    }
+
+    boolean isReader(String client, long filter) {
+        return Long.valueOf(filter).equals(readers.get(client));
+    }
+
+    void admit(String client, long filter, long offset) {
+        position(filter).firstPulled = offset;
+        readers.put(client, filter);
+        if (soleReader.equals(client)) {
+            soleReader = ""; // it begins another split
+        }
+    }
+
+    void dismiss(String client) {
+        readers.remove(client);
+    }
+
+    /** Notes a reader's pull. */
+    void pulled(ClassicPull pull, long offset, long nowMs) {
+        Position position = position(pull.getFilters().getOwn());
+        position.firstPulled = Math.min(position.firstPulled, offset);
+        if (pull.getCommitOffset() > 0 && !pull.getLite()) {
+            position.nextSearchMs = nowMs + ABSENT_AFTER_MS;
+        }
+    }
+
+    /** The filters that are behind a pull's offset, and not known to be at a match. */
+    List<UnsearchedRange> dueSearches(ClassicFilters filters, long offset, long logStart, long nowMs) {
+        List<UnsearchedRange> due = new ArrayList<>();
+        all(filters).forEach(filter -> {
+            Position position = position(filter);
+            long from = Math.max(of(filter), logStart);
+            if (from < offset && from != position.match && nowMs >= position.nextSearchMs) {
+                position.nextSearchMs = nowMs + SEARCH_EVERY_MS;
+                due.add(new UnsearchedRange(filter, of(filter), offset));
+            }
+        });
+        return due;
+    }
+
+    /** See {@link SplitGroups#passUnmatched}. */
+    boolean passUnmatched(UnsearchedRange range, long next, boolean matched) {
+        if (of(range.filter()) != range.from()) {
+            return false; // a commit, a reset or another search came first
+        }
+        Position position = position(range.filter());
+        position.unmatchedFrom = unmatchedFrom(range.filter());
+        position.offset = Math.min(next, range.to());
+        position.match = matched ? next : -1;
+        return !matched && next < range.to();
+    }
+
+    long lowest(ClassicFilters filters) {
+        return all(filters).map(this::of).min().orElseThrow();
+    }
+
+    private static LongStream all(ClassicFilters filters) {
+        return LongStream.concat(
+                LongStream.of(filters.getOwn()),
+                filters.getOthersList().stream().mapToLong(Long::longValue));
+    }
+
+    /** Beside canaries, only a stable member's seek moves a position back. A lite pull consumer repeats its last commit for ever. */
+    boolean keepsPosition(ClassicFilters filters, long offset) {
+        long own = filters.getOwn();
+        return filters.getDeclared() != 0
+                && offset <= of(own)
+                && (filters.getCanary() || offset >= unmatchedFrom(own) || offset < position(own).firstPulled);
+    }
+
+    /** Returns the offset to store. */
+    long commit(String client, ClassicFilters filters, long offset) {
+        soleReader = filters.getSplit() || filters.getOthersCount() > 0 ? "" : client;
+        boolean keeps = keepsPosition(filters, offset);
+        Position position = position(filters.getOwn());
+        position.unmatchedFrom = keeps ? unmatchedFrom(filters.getOwn()) : offset;
+        position.offset = keeps ? of(filters.getOwn()) : offset;
+        long lowest = filters.getOthersList().stream().mapToLong(this::of).reduce(position.offset, Math::min);
+        stored = stored.at(lowest);
+        return lowest;
+    }
+
+    /** Whether the client has passed over nothing that the group still wants. */
+    boolean isSoleReader(String client) {
+        return soleReader.equals(client) && readers.containsKey(client);
+    }
+
+    /** The queue as the members with this filter see it. */
+    ClassicQueue view(ClassicQueue queue, ClassicFilters filters, boolean mustMove) {
+        return new ClassicQueue(
+                of(filters.getOwn()),
+                queue.resets(),
+                queue.resetPending() || mustMove,
+                QueueLocks.holder(queue, QueueLocks.filterOf(filters)),
+                queue.marks());
+    }
+}

@@ -1,0 +1,64 @@
+package io.raftmq.broker.partition.decide.classic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.client.wire.proto.ClassicFilters;
+import io.raftmq.client.wire.proto.ClassicPull;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A queue at offset 10, whose canary has finished the messages up to 100. The stable members want the one at 50. */
+class FilterPositionsTest {
+    private static final ClassicFilters STABLE =
+            ClassicFilters.newBuilder().setOwn(1).setDeclared(3).addOthers(2).build();
+    private static final ClassicFilters CANARY = ClassicFilters.newBuilder()
+            .setOwn(2)
+            .setDeclared(2)
+            .addOthers(1)
+            .setCanary(true)
+            .build();
+    private static final UnsearchedRange RANGE = new UnsearchedRange(1, 10, 100);
+
+    private final FilterPositions positions =
+            new FilterPositions(ClassicQueue.of(CommittedOffset.NOTHING).at(10));
+
+    @BeforeEach
+    void search() {
+        positions.commit("canary", CANARY, 100);
+        assertThat(positions.dueSearches(CANARY, 100, 0, 0)).containsExactly(RANGE);
+        assertThat(positions.passUnmatched(RANGE, 20, false)).isTrue();
+        assertThat(positions.passUnmatched(RANGE.startingAt(20), 50, true)).isFalse();
+    }
+
+    @Test
+    void aWaitingMessageIsNotReadAgainUntilRetentionDeletesIt() {
+        assertThat(positions.dueSearches(CANARY, 100, 50, 60_000)).isEmpty();
+        assertThat(positions.dueSearches(CANARY, 100, 51, 60_000)).containsExactly(RANGE.startingAt(50));
+    }
+
+    @Test
+    void aSearchThatWasOvertakenEnds() {
+        assertThat(positions.passUnmatched(RANGE, 20, false)).isFalse();
+        assertThat(positions.lowest(CANARY)).isEqualTo(50);
+    }
+
+    @Test
+    void aClientMayBeginWhereThePositionWasBeforeTheSearch() {
+        assertThat(new Long[] {9L, 10L, 50L, 51L})
+                .filteredOn(offset -> positions.isAt(1, offset, 0))
+                .containsExactly(10L, 50L);
+    }
+
+    @Test
+    void aRepeatedCommitKeepsThePositionButASeekMovesIt() {
+        positions.admit("stable", 1, 10);
+        assertThat(positions.commit("stable", STABLE, 10)).isEqualTo(50);
+        assertThat(positions.commit("stable", STABLE, 5))
+                .as("polled under an earlier leader")
+                .isEqualTo(50);
+        positions.pulled(ClassicPull.newBuilder().setFilters(STABLE).build(), 4, 0);
+        assertThat(positions.commit("stable", STABLE, 5)).isEqualTo(5);
+    }
+}
