@@ -1,9 +1,10 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.pop;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
+import io.raftmq.broker.gateway.remoting.consume.RunningInfo;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.client.wire.ApiKey;

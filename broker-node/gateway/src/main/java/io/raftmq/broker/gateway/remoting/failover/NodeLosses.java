@@ -1,4 +1,4 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.failover;
 
 import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;

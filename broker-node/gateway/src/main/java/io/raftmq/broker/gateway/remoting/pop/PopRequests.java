@@ -1,5 +1,7 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.pop;
 
+import io.raftmq.broker.gateway.remoting.consume.MembershipHandlers;
+import io.raftmq.broker.gateway.remoting.consume.PopMode;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 

@@ -1,9 +1,12 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.failover;
 
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.config.Setting;
 import io.raftmq.broker.gateway.remoting.cluster.Registration;
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.consume.CommitHandlers;
+import io.raftmq.broker.gateway.remoting.consume.MembershipHandlers;
+import io.raftmq.broker.gateway.remoting.consume.Rebalances;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.route.RouteHandler;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;

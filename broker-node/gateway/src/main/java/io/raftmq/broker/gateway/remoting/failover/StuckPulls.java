@@ -1,4 +1,4 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.failover;
 
 import io.netty.channel.EventLoop;
 import io.raftmq.broker.api.Request;
@@ -7,6 +7,10 @@ import io.raftmq.broker.filter.RocketMqFilters;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.consume.ConnectionMemory;
+import io.raftmq.broker.gateway.remoting.consume.Rebalances;
+import io.raftmq.broker.gateway.remoting.consume.RunningInfo;
+import io.raftmq.broker.gateway.remoting.consume.Selector;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.Exchange;

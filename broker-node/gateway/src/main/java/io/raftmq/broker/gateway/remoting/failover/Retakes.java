@@ -1,10 +1,12 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.failover;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.remoting.cluster.GatewayNodes;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
+import io.raftmq.broker.gateway.remoting.consume.Rebalances;
+import io.raftmq.broker.gateway.remoting.consume.RunningInfo;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
 import io.raftmq.broker.gateway.remoting.session.Exchange;

@@ -1,9 +1,11 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.failover;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
+import io.raftmq.broker.gateway.remoting.consume.ConnectionMemory;
+import io.raftmq.broker.gateway.remoting.consume.RunningInfo;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.CommandHandler;
@@ -100,7 +102,7 @@ final class RouteRefresh {
                         && asker.get().isSettled(new PushState.Queue(topic, 0), first.get()));
     }
 
-    /** Not so with {@link Cohorts}, or if a member's client, whose groups share their routes, reads the topic in another group too. */
+    /** Not so with {@code Cohorts}, or if a member's client, whose groups share their routes, reads the topic in another group too. */
     static boolean hasOneRetryReader(List<Member> members, String topic) {
         return members.stream()
                                 .map(member -> member.consumer().getSubscriptionsList())

@@ -1,4 +1,4 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.pop;
 
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.lease.LeaseCalls;

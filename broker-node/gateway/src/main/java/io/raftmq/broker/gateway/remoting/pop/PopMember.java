@@ -1,10 +1,13 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.pop;
 
 import io.raftmq.broker.api.GroupStart;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.common.lease.LeaseConsumer;
 import io.raftmq.broker.gateway.common.lease.Profile;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
+import io.raftmq.broker.gateway.remoting.consume.GroupAccess;
+import io.raftmq.broker.gateway.remoting.consume.GroupReporter;
+import io.raftmq.broker.gateway.remoting.consume.Selector;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.Exchange;

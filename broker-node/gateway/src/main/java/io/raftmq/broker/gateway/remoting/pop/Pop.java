@@ -1,4 +1,4 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.pop;
 
 import io.raftmq.broker.filter.RocketMqFilters;
 import io.raftmq.broker.gateway.common.TopicNames;
@@ -6,6 +6,8 @@ import io.raftmq.broker.gateway.common.lease.Demand;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.consume.GroupAccess;
+import io.raftmq.broker.gateway.remoting.consume.Selector;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.pop;
 
 import com.google.protobuf.Message;
 import io.netty.channel.EventLoop;
@@ -7,6 +7,7 @@ import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
 import io.raftmq.broker.gateway.common.GatewayServices;
 import io.raftmq.broker.gateway.common.lease.LeaseClient;
+import io.raftmq.broker.gateway.remoting.consume.GroupReporter;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;

@@ -1,8 +1,9 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.failover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
+import io.raftmq.broker.gateway.remoting.consume.Heartbeats;
 import io.raftmq.broker.gateway.remoting.route.QueueTables;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.client.wire.proto.GatewaySubscription;

@@ -1,8 +1,10 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.pop;
 
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.consume.ConnectionMemory;
+import io.raftmq.broker.gateway.remoting.consume.PopMode;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.session.ClientConnection;
 import io.raftmq.broker.gateway.remoting.session.Exchange;

@@ -1,4 +1,4 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.pop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.pop;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -8,6 +8,10 @@ import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.consume.GroupAccess;
+import io.raftmq.broker.gateway.remoting.consume.Heartbeats;
+import io.raftmq.broker.gateway.remoting.consume.MembershipHandlers;
+import io.raftmq.broker.gateway.remoting.consume.Selector;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.route.QueueTables;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;

@@ -1,8 +1,9 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.pop;
 
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.cluster.ClientDirectory.Member;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
+import io.raftmq.broker.gateway.remoting.consume.GroupAccess;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.metrics.Refusal;
 import io.raftmq.client.wire.proto.GatewayConsumer.PopSupport;

@@ -1,4 +1,4 @@
-package io.raftmq.broker.gateway.remoting.consume;
+package io.raftmq.broker.gateway.remoting.pop;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftmq.broker.gateway.common.Futures;
@@ -9,6 +9,8 @@ import io.raftmq.broker.gateway.remoting.codec.JsonBody;
 import io.raftmq.broker.gateway.remoting.codec.PopReceipt;
 import io.raftmq.broker.gateway.remoting.codec.RefusedException;
 import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
+import io.raftmq.broker.gateway.remoting.consume.GroupAccess;
+import io.raftmq.broker.gateway.remoting.consume.Heartbeats;
 import io.raftmq.broker.gateway.remoting.route.Topics;
 import io.raftmq.broker.gateway.remoting.session.CommandTable;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
