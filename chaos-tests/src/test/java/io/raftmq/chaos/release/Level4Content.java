@@ -3,7 +3,7 @@ package io.raftmq.chaos.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.BrokerNode;
-import io.raftmq.broker.partition.format.SpillLayout;
+import io.raftmq.broker.partition.format.layout.SpillLayout;
 import io.raftmq.broker.partition.model.group.SpillId;
 import io.raftmq.chaos.cluster.Deadline;
 import io.raftmq.client.Admin;

@@ -1,12 +1,12 @@
 package io.raftmq.broker.partition;
 
-import io.raftmq.broker.partition.format.DeadLetterLayout;
-import io.raftmq.broker.partition.format.GenerationLayout;
-import io.raftmq.broker.partition.format.KeyTableLayout;
 import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.format.StateValues;
-import io.raftmq.broker.partition.format.TransactionValues;
 import io.raftmq.broker.partition.format.UnreadableEntryException;
+import io.raftmq.broker.partition.format.layout.DeadLetterLayout;
+import io.raftmq.broker.partition.format.layout.GenerationLayout;
+import io.raftmq.broker.partition.format.layout.KeyTableLayout;
+import io.raftmq.broker.partition.format.layout.TransactionValues;
 import io.raftmq.broker.partition.model.Pauses;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.time.Timeline;

@@ -24,7 +24,7 @@ import io.raftmq.broker.partition.model.time.Timeline;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.query.MessageStories;
 import io.raftmq.broker.partition.result.RetryCounts;
-import io.raftmq.broker.partition.state.DeadLetterIndex;
+import io.raftmq.broker.partition.state.scan.DeadLetterIndex;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.SystemTopic;
 import io.raftmq.meta.model.GroupSettings;

@@ -10,7 +10,7 @@ import io.raftmq.broker.partition.query.GroupStandings;
 import io.raftmq.broker.partition.result.PendingExpiry;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
-import io.raftmq.broker.partition.state.QueueScan;
+import io.raftmq.broker.partition.state.scan.QueueScan;
 import io.raftmq.meta.model.GroupSettings;
 import java.util.ArrayList;
 import java.util.Collections;

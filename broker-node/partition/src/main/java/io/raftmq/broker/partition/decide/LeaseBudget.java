@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.decide;
 
 import io.raftmq.broker.partition.model.QueueEntry;
-import io.raftmq.broker.partition.state.SentOnce;
+import io.raftmq.broker.partition.state.scan.SentOnce;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.raftmq.broker.partition.decide;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.state.QueueIndex;
-import io.raftmq.broker.partition.state.QueueScan;
+import io.raftmq.broker.partition.state.scan.QueueScan;
 import io.raftmq.client.wire.BatchTraits;
 import java.util.HashMap;
 import java.util.Map;

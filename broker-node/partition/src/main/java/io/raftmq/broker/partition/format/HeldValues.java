@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The values of what is held, field by field; their keys are in {@link HeldKeys}. */
+/** The values of what is held, field by field; their keys are in {@code HeldKeys}. */
 public final class HeldValues {
     private static final int TIMED = 0;
     private static final int HALF = 1;

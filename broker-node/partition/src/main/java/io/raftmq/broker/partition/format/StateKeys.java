@@ -15,24 +15,24 @@ import java.nio.ByteBuffer;
  * 05 group(4)                        a queue-bound group's committed offset, and when it was committed
  * 06 group(4) firstOffset(8)         a run of a shared group's outstanding messages
  * 10 baseOffset(8)                   the traits of a queue entry that has any ({@code BatchTraits})
- * 11 to 15, 46                       held messages and bodies ({@link HeldKeys})
- * 18 to 1A                           transactions ({@link TransactionValues})
+ * 11 to 15, 46                       held messages and bodies ({@code HeldKeys})
+ * 18 to 1A                           transactions ({@code TransactionValues})
  * 20 priority(1) firstOffset(8)      neighbouring messages of one priority above 0: how many
  * 21 group(4)                        a shared group's cursors of the priorities 1 to 9
- * 28 to 2B                           dead letters and kept messages ({@link DeadLetterLayout})
- * 30 group(4) member(utf-8)          a broadcast group's member ({@link MemberState})
+ * 28 to 2B                           dead letters and kept messages ({@code DeadLetterLayout})
+ * 30 group(4) member(utf-8)          a broadcast group's member ({@code MemberState})
  * 31 group(4) minute(8)              a group's progress at that minute ({@link io.raftmq.broker.partition.state.Checkpoints})
- * 38 to 3D                           claims and dedupe keys ({@link KeyTableLayout})
- * 35 to 37                           succeeded claims and dedupe keys from feature level 4 ({@link GenerationLayout})
+ * 38 to 3D                           claims and dedupe keys ({@code KeyTableLayout})
+ * 35 to 37                           succeeded claims and dedupe keys from feature level 4 ({@code GenerationLayout})
  * 3E row(8)                          claims that batches hold, many in a row ({@link io.raftmq.broker.partition.state.PackedClaims})
  * 40 window(8) hash(8) offset(8)     a message that is found by that hash of a key or unique id ({@link io.raftmq.broker.partition.state.KeyIndex})
- * 41 to 45, 47                       traces: failures, events, members, starts, redeliveries, timers ({@link StoryLayout})
+ * 41 to 45, 47                       traces: failures, events, members, starts, redeliveries, timers ({@code StoryLayout})
  * 48, 49                             the same as 40, with many hashes in a row ({@link io.raftmq.broker.partition.state.PackedKeys})
- * 50 to 57                           spilled retries and tails ({@link SpillLayout})
- * 58 group(4)                        a group's ledger ({@link LedgerLayout})
- * 60 firstIndex(8)                   a chunk in the object store ({@link TierLayout})
- * 70 to 72                           dormant groups ({@link DormantLayout})
- * 73 to 7C                           lite topics ({@link LiteLayout})
+ * 50 to 57                           spilled retries and tails ({@code SpillLayout})
+ * 58 group(4)                        a group's ledger ({@code LedgerLayout})
+ * 60 firstIndex(8)                   a chunk in the object store ({@code TierLayout})
+ * 70 to 72                           dormant groups ({@code DormantLayout})
+ * 73 to 7C                           lite topics ({@code LiteLayout})
  * </pre>
  */
 public final class StateKeys {

@@ -2,7 +2,7 @@ package io.raftmq.broker.partition.query;
 
 import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.format.StateValues;
-import io.raftmq.broker.partition.format.TierLayout;
+import io.raftmq.broker.partition.format.layout.TierLayout;
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.Chunk;
 import io.raftmq.broker.partition.model.tier.ChunkRow;

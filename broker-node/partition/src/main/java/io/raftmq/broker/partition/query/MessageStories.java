@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.query;
 
-import io.raftmq.broker.partition.format.DeadLetterLayout;
-import io.raftmq.broker.partition.format.StoryLayout;
+import io.raftmq.broker.partition.format.layout.DeadLetterLayout;
+import io.raftmq.broker.partition.format.layout.StoryLayout;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.Delivery;
 import io.raftmq.broker.partition.model.QueueEntry;
@@ -23,9 +23,9 @@ import io.raftmq.broker.partition.model.story.LeaseHolder;
 import io.raftmq.broker.partition.model.story.TimerEnd;
 import io.raftmq.broker.partition.model.transaction.Decided;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
-import io.raftmq.broker.partition.state.DeadLetterIndex;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
+import io.raftmq.broker.partition.state.scan.DeadLetterIndex;
 import io.raftmq.client.wire.MessageRecord;
 import io.raftmq.client.wire.MessageTraits;
 import io.raftmq.store.StateReader;

@@ -8,7 +8,7 @@ import io.raftmq.broker.partition.state.KeyHits;
 import io.raftmq.broker.partition.state.KeyIndex;
 import io.raftmq.broker.partition.state.PartitionState;
 import io.raftmq.broker.partition.state.QueueIndex;
-import io.raftmq.broker.partition.state.QueueScan;
+import io.raftmq.broker.partition.state.scan.QueueScan;
 import io.raftmq.client.wire.BatchTraits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -7,7 +7,7 @@ import io.raftmq.broker.partition.format.ClaimRecord;
 import io.raftmq.broker.partition.format.ClaimRecord.DropClaims;
 import io.raftmq.broker.partition.format.ClaimRecord.PackClaim;
 import io.raftmq.broker.partition.format.ClaimRecord.PutClaim;
-import io.raftmq.broker.partition.format.KeyTableLayout;
+import io.raftmq.broker.partition.format.layout.KeyTableLayout;
 import io.raftmq.broker.partition.model.claim.KeyClaim;
 import io.raftmq.broker.partition.model.keyed.Due;
 import io.raftmq.broker.partition.model.keyed.KeyHash;

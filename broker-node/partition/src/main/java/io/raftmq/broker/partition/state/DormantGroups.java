@@ -1,6 +1,6 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.DormantLayout;
+import io.raftmq.broker.partition.format.layout.DormantLayout;
 import io.raftmq.broker.partition.model.broadcast.MemberOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.DormantGroup;

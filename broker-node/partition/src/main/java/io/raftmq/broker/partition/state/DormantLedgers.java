@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.DormantLayout;
-import io.raftmq.broker.partition.format.DormantLayout.SpaceTrim;
+import io.raftmq.broker.partition.format.layout.DormantLayout;
+import io.raftmq.broker.partition.format.layout.DormantLayout.SpaceTrim;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.DormantGroup;

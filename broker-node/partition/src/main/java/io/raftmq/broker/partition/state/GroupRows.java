@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.DormantLayout;
 import io.raftmq.broker.partition.format.StateKeys;
+import io.raftmq.broker.partition.format.layout.DormantLayout;
 import io.raftmq.store.StateReader;
 import io.raftmq.store.StateReader.Visitor;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.HeldKeys;
 import io.raftmq.broker.partition.format.HeldValues;
+import io.raftmq.broker.partition.format.layout.HeldKeys;
 import io.raftmq.broker.partition.model.held.Body;
 import io.raftmq.broker.partition.model.held.BodyId;
 import io.raftmq.broker.partition.model.held.HeldRun;

@@ -3,7 +3,7 @@ package io.raftmq.broker.partition.state;
 import io.raftmq.broker.partition.format.ByteSource;
 import io.raftmq.broker.partition.format.DedupeCodec;
 import io.raftmq.broker.partition.format.DedupeRecord.DropKeys;
-import io.raftmq.broker.partition.format.KeyTableLayout;
+import io.raftmq.broker.partition.format.layout.KeyTableLayout;
 import io.raftmq.broker.partition.model.dedupe.KeyedMessage;
 import io.raftmq.broker.partition.model.keyed.KeyHash;
 import io.raftmq.broker.partition.model.keyed.KeyTable;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.LaneBuffer;
-import io.raftmq.broker.partition.format.LiteLayout;
+import io.raftmq.broker.partition.format.layout.LaneBuffer;
+import io.raftmq.broker.partition.format.layout.LiteLayout;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.lite.LaneRun;
 import java.util.ArrayList;

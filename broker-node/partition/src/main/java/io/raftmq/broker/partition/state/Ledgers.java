@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.format.DeadLetterRecord.Letter;
-import io.raftmq.broker.partition.format.LedgerLayout;
+import io.raftmq.broker.partition.format.layout.LedgerLayout;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.ledger.Disposition;

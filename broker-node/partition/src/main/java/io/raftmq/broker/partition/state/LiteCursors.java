@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.LiteLayout;
-import io.raftmq.broker.partition.format.LiteLayout.CursorTotals;
+import io.raftmq.broker.partition.format.layout.LiteLayout;
+import io.raftmq.broker.partition.format.layout.LiteLayout.CursorTotals;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.LaneCursors;
 import java.util.function.LongBinaryOperator;

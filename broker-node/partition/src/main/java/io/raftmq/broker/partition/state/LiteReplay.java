@@ -1,12 +1,12 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.LiteLayout;
 import io.raftmq.broker.partition.format.LiteRecord;
 import io.raftmq.broker.partition.format.LiteRecord.AdvanceLite;
 import io.raftmq.broker.partition.format.LiteRecord.MoveLite;
 import io.raftmq.broker.partition.format.LiteRecord.OpenLite;
 import io.raftmq.broker.partition.format.LiteRecord.StartLite;
 import io.raftmq.broker.partition.format.LiteRecord.SubscribeLite;
+import io.raftmq.broker.partition.format.layout.LiteLayout;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.group.Run;

@@ -1,9 +1,9 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.LiteLayout;
-import io.raftmq.broker.partition.format.LiteLayout.MemberTotals;
 import io.raftmq.broker.partition.format.LiteRecord;
 import io.raftmq.broker.partition.format.LiteRecord.SubscribeLite;
+import io.raftmq.broker.partition.format.layout.LiteLayout;
+import io.raftmq.broker.partition.format.layout.LiteLayout.MemberTotals;
 import io.raftmq.broker.partition.model.lite.LiteSubscribers;
 import io.raftmq.broker.partition.model.lite.LiteSubscription;
 import io.raftmq.client.wire.KeyHash;

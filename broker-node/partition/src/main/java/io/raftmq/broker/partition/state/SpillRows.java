@@ -1,16 +1,16 @@
 package io.raftmq.broker.partition.state;
 
-import static io.raftmq.broker.partition.format.SpillLayout.DISCARDED;
-import static io.raftmq.broker.partition.format.SpillLayout.DUE;
-import static io.raftmq.broker.partition.format.SpillLayout.LANE;
-import static io.raftmq.broker.partition.format.SpillLayout.PLACE;
-import static io.raftmq.broker.partition.format.SpillLayout.RUN;
-import static io.raftmq.broker.partition.format.SpillLayout.TAIL;
-import static io.raftmq.broker.partition.format.SpillLayout.TAIL_RUN;
+import static io.raftmq.broker.partition.format.layout.SpillLayout.DISCARDED;
+import static io.raftmq.broker.partition.format.layout.SpillLayout.DUE;
+import static io.raftmq.broker.partition.format.layout.SpillLayout.LANE;
+import static io.raftmq.broker.partition.format.layout.SpillLayout.PLACE;
+import static io.raftmq.broker.partition.format.layout.SpillLayout.RUN;
+import static io.raftmq.broker.partition.format.layout.SpillLayout.TAIL;
+import static io.raftmq.broker.partition.format.layout.SpillLayout.TAIL_RUN;
 
-import io.raftmq.broker.partition.format.SpillLayout;
 import io.raftmq.broker.partition.format.StateValues;
 import io.raftmq.broker.partition.format.UnreadableEntryException;
+import io.raftmq.broker.partition.format.layout.SpillLayout;
 import io.raftmq.broker.partition.model.group.Kept;
 import io.raftmq.broker.partition.model.group.Run;
 import io.raftmq.broker.partition.model.group.SpillCounts;

@@ -1,6 +1,6 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.LiteLayout.CursorTotals;
+import io.raftmq.broker.partition.format.layout.LiteLayout.CursorTotals;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.GroupInvariants;

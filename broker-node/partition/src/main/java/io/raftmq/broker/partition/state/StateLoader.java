@@ -1,14 +1,14 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.DeadLetterLayout;
-import io.raftmq.broker.partition.format.LedgerLayout;
-import io.raftmq.broker.partition.format.MemberState;
-import io.raftmq.broker.partition.format.SpillLayout;
 import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.format.StateValues;
-import io.raftmq.broker.partition.format.StoryLayout;
-import io.raftmq.broker.partition.format.TransactionValues;
 import io.raftmq.broker.partition.format.UnreadableEntryException;
+import io.raftmq.broker.partition.format.layout.DeadLetterLayout;
+import io.raftmq.broker.partition.format.layout.LedgerLayout;
+import io.raftmq.broker.partition.format.layout.MemberState;
+import io.raftmq.broker.partition.format.layout.SpillLayout;
+import io.raftmq.broker.partition.format.layout.StoryLayout;
+import io.raftmq.broker.partition.format.layout.TransactionValues;
 import io.raftmq.broker.partition.model.ProducerState;
 import io.raftmq.broker.partition.model.broadcast.MemberOffsets;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;

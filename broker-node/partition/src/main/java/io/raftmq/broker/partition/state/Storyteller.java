@@ -2,7 +2,7 @@ package io.raftmq.broker.partition.state;
 
 import io.raftmq.broker.partition.format.DeadLetterRecord.Death;
 import io.raftmq.broker.partition.format.LaneRecord.Advance;
-import io.raftmq.broker.partition.format.StoryLayout;
+import io.raftmq.broker.partition.format.layout.StoryLayout;
 import io.raftmq.broker.partition.model.DeadLetterNames;
 import io.raftmq.broker.partition.model.deadletter.DeadReason;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;

@@ -1,7 +1,7 @@
 package io.raftmq.broker.partition.state;
 
-import io.raftmq.broker.partition.format.TierLayout;
 import io.raftmq.broker.partition.format.TierRecord;
+import io.raftmq.broker.partition.format.layout.TierLayout;
 import io.raftmq.broker.partition.model.tier.ArchiveTotals;
 import io.raftmq.broker.partition.model.tier.ChunkRow;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.raftmq.broker.partition.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.broker.partition.format.layout.DormantLayout;
 import io.raftmq.broker.partition.model.group.ClassicMarks;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;

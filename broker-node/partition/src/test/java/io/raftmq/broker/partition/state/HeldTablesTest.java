@@ -2,7 +2,7 @@ package io.raftmq.broker.partition.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftmq.broker.partition.format.HeldKeys;
+import io.raftmq.broker.partition.format.layout.HeldKeys;
 import io.raftmq.broker.partition.model.held.BodyId;
 import io.raftmq.broker.partition.model.held.HeldRun;
 import io.raftmq.broker.partition.model.time.TimerTerms;

@@ -8,7 +8,7 @@ import io.raftmq.broker.partition.model.transaction.Decided;
 import io.raftmq.broker.partition.model.transaction.OpenTransaction;
 import io.raftmq.broker.partition.query.OwedMessages;
 import io.raftmq.broker.partition.query.PendingTimer;
-import io.raftmq.broker.partition.state.DeadLetterIndex;
+import io.raftmq.broker.partition.state.scan.DeadLetterIndex;
 import io.raftmq.broker.tool.dump.Batches;
 import io.raftmq.broker.tool.salvage.Stranded.Kind;
 import io.raftmq.client.MessageId;

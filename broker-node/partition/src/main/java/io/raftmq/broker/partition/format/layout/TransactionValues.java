@@ -1,5 +1,10 @@
-package io.raftmq.broker.partition.format;
+package io.raftmq.broker.partition.format.layout;
 
+import io.raftmq.broker.partition.format.ByteSink;
+import io.raftmq.broker.partition.format.ByteSource;
+import io.raftmq.broker.partition.format.HeldValues;
+import io.raftmq.broker.partition.format.StateKeys;
+import io.raftmq.broker.partition.format.TransactionCodec;
 import io.raftmq.broker.partition.model.held.HeldAccess;
 import io.raftmq.broker.partition.model.transaction.AppliedTransactions;
 import io.raftmq.broker.partition.model.transaction.CheckSchedule;

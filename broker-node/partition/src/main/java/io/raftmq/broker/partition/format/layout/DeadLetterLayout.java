@@ -1,5 +1,9 @@
-package io.raftmq.broker.partition.format;
+package io.raftmq.broker.partition.format.layout;
 
+import io.raftmq.broker.partition.format.ByteSink;
+import io.raftmq.broker.partition.format.ByteSource;
+import io.raftmq.broker.partition.format.DeadLetterCodec;
+import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;

@@ -1,5 +1,9 @@
-package io.raftmq.broker.partition.format;
+package io.raftmq.broker.partition.format.layout;
 
+import io.raftmq.broker.partition.format.ByteSink;
+import io.raftmq.broker.partition.format.ByteSource;
+import io.raftmq.broker.partition.format.LedgerCodec;
+import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.model.ledger.Ledger;
 import io.raftmq.store.StateReader;
 import io.raftmq.store.StateWriter;

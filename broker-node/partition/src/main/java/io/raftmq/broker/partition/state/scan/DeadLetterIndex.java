@@ -1,6 +1,6 @@
-package io.raftmq.broker.partition.state;
+package io.raftmq.broker.partition.state.scan;
 
-import io.raftmq.broker.partition.format.DeadLetterLayout;
+import io.raftmq.broker.partition.format.layout.DeadLetterLayout;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.deadletter.DeadLetterCounts;

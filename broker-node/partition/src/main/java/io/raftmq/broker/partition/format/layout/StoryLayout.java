@@ -1,5 +1,9 @@
-package io.raftmq.broker.partition.format;
+package io.raftmq.broker.partition.format.layout;
 
+import io.raftmq.broker.partition.format.ByteSink;
+import io.raftmq.broker.partition.format.ByteSource;
+import io.raftmq.broker.partition.format.EntryFormat;
+import io.raftmq.broker.partition.format.StoryCodec;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.story.Beginning;
 import io.raftmq.broker.partition.model.story.Event;

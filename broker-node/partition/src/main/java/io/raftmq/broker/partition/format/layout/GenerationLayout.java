@@ -1,5 +1,10 @@
-package io.raftmq.broker.partition.format;
+package io.raftmq.broker.partition.format.layout;
 
+import io.raftmq.broker.partition.format.ByteSink;
+import io.raftmq.broker.partition.format.ByteSource;
+import io.raftmq.broker.partition.format.ClaimCodec;
+import io.raftmq.broker.partition.format.DedupeCodec;
+import io.raftmq.broker.partition.format.StateKeys;
 import io.raftmq.broker.partition.model.keyed.Generation;
 import io.raftmq.broker.partition.model.keyed.Generations;
 import io.raftmq.broker.partition.model.keyed.KeyHash;

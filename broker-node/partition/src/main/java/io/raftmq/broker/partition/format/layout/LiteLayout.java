@@ -1,5 +1,9 @@
-package io.raftmq.broker.partition.format;
+package io.raftmq.broker.partition.format.layout;
 
+import io.raftmq.broker.partition.format.ByteSink;
+import io.raftmq.broker.partition.format.ByteSource;
+import io.raftmq.broker.partition.format.LiteCodec;
+import io.raftmq.broker.partition.format.RecordCodec;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.lite.LaneRun;
 import io.raftmq.broker.partition.model.lite.LiteSubscribers;

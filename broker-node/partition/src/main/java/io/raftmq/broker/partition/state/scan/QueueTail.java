@@ -1,4 +1,4 @@
-package io.raftmq.broker.partition.state;
+package io.raftmq.broker.partition.state.scan;
 
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.client.wire.BatchTraits;

@@ -1,4 +1,4 @@
-package io.raftmq.broker.partition.format;
+package io.raftmq.broker.partition.format.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,11 @@
-package io.raftmq.broker.partition.format;
+package io.raftmq.broker.partition.format.layout;
 
+import io.raftmq.broker.partition.format.ByteSink;
+import io.raftmq.broker.partition.format.ByteSource;
+import io.raftmq.broker.partition.format.ClassicPositionsCodec;
+import io.raftmq.broker.partition.format.RecordCodec;
+import io.raftmq.broker.partition.format.StateKeys;
+import io.raftmq.broker.partition.format.StateValues;
 import io.raftmq.broker.partition.model.group.ClassicPositions;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.DormantGroup;

@@ -1,4 +1,4 @@
-package io.raftmq.broker.partition.format;
+package io.raftmq.broker.partition.format.layout;
 
 import io.raftmq.broker.partition.model.keyed.Due;
 import io.raftmq.broker.partition.model.keyed.Forgettable;

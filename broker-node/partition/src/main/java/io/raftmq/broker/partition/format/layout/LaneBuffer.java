@@ -1,5 +1,7 @@
-package io.raftmq.broker.partition.format;
+package io.raftmq.broker.partition.format.layout;
 
+import io.raftmq.broker.partition.format.ByteSink;
+import io.raftmq.broker.partition.format.ByteSource;
 import io.raftmq.broker.partition.model.group.OffsetRange;
 import io.raftmq.broker.partition.model.lite.LaneRun;
 import java.nio.ByteBuffer;

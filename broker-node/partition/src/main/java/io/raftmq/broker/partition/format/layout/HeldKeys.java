@@ -1,9 +1,9 @@
-package io.raftmq.broker.partition.format;
+package io.raftmq.broker.partition.format.layout;
 
 import java.nio.ByteBuffer;
 
 /**
- * The keys of what is held, big-endian; the values are in {@link HeldValues}.
+ * The keys of what is held, big-endian; the values are in {@code HeldValues}.
  *
  * <pre>
  * key                                value
