@@ -8,8 +8,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -20,11 +22,15 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.raftmq.chaos.docs.Repository;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The dependency rules of all modules, by package prefix. ARCHITECTURE.md gives their reasons. */
@@ -41,6 +47,12 @@ final class ArchitectureTest {
             "meta.placement..",
             "meta.record..",
             "example.shop.model..");
+
+    private static final int MAX_FILES_IN_PACKAGE = 60;
+
+    /** The released API cannot move, and the Raft core keeps its hooks into JRaft package-private. The command line is not split yet. */
+    private static final Set<String> LARGE_PACKAGES =
+            Set.of("io.raftmq.client", "io.raftmq.store.raft", "io.raftmq.client.cli");
 
     private static final SliceAssignment EACH_PACKAGE = new SliceAssignment() {
         @Override
@@ -77,6 +89,20 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule NO_CYCLES_BETWEEN_PACKAGE_TREES =
             slices().assignedFrom(EACH_PACKAGE_TREE).should().beFreeOfCycles();
+
+    /** Counts source files, since some modules are not on this class path. */
+    @ArchTest
+    static void packagesStaySmall(JavaClasses unused) {
+        Pattern source = Pattern.compile(".*/src/main/java/(.*)/[^/]*\\.java");
+        Map<String, Long> files = Repository.FILES.stream()
+                .map(source::matcher)
+                .filter(Matcher::matches)
+                .collect(Collectors.groupingBy(path -> path.group(1).replace('/', '.'), Collectors.counting()));
+        files.values().removeIf(count -> count <= MAX_FILES_IN_PACKAGE);
+        assertThat(files.keySet())
+                .as("packages with more than %d files: %s", MAX_FILES_IN_PACKAGE, files)
+                .isSubsetOf(LARGE_PACKAGES);
+    }
 
     @ArchTest
     static final ArchRule MODULES = CompositeArchRule.of(layers("", "chaos..", "broker..", "meta..", "store.."))
@@ -140,11 +166,11 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule PARTITION_LAYERS =
-            layers("broker.partition.", "decide", "query", "result", "state", "format", "model..");
+            layers("broker.partition.", "decide..", "query", "result", "state..", "format..", "model..");
 
     @ArchTest
     static final ArchRule STORED_PARTITION_STATE_IS_PRIVATE =
-            only(ours("broker.partition.."), "io.raftmq.broker.partition.format");
+            only(ours("broker.partition.."), "io.raftmq.broker.partition.format..");
 
     @ArchTest
     static final ArchRule FRONT_ENDS_GO_THROUGH_THE_BROKER_API = forbid(

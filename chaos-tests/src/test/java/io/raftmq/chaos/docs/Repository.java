@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The files of the checkout, without build output and installed packages. */
-final class Repository {
+public final class Repository {
     static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     /** Other directories at the top level, such as the data of a local cluster, are not part of the repository. */
@@ -21,7 +21,7 @@ final class Repository {
             List.of(".ci", ".mvn", "docs", "deploy", "raft-store", "client", "meta", "broker-node", "chaos-tests");
 
     /** Relative to {@link #ROOT}. */
-    static final List<String> FILES = list();
+    public static final List<String> FILES = list();
 
     private Repository() {}
 
