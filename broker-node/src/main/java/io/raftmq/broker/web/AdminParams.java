@@ -47,8 +47,7 @@ public record AdminParams(Params params, UnaryOperator<String> naming, Function<
             return Boolean.toString(params.flag(name));
         }
         row.minimum().ifPresent(lowest -> params.integer(name, lowest, Integer.MAX_VALUE));
-        params.optional(name, row::parse).orElseThrow();
-        return text;
+        return params.optional(name, row::parse).map(valid -> text).orElseThrow();
     }
 
     public Warned<Map<String, String>> alterGroup(Admin admin, String group) {
