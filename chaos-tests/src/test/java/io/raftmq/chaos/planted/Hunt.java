@@ -9,6 +9,8 @@ enum Hunt {
     DAMAGE("raft-store", "io.raftmq.store.", "io.raftmq.store.commitlog.DamageHunt"),
     METADATA("meta", "io.raftmq.meta.", "io.raftmq.meta.runtime.RegisterHunt"),
     PARTITION("broker-node/partition", "io.raftmq.broker.", "io.raftmq.broker.partition.PartitionHunt"),
+    /** Runs in a JVM of its own: see {@link SafetyBugsTest}. */
+    RANDOM_RUN,
     // Real Raft groups, each on the directed schedule of the same name.
     ERASED_REPLICA_RETURNS,
     SECOND_MEMBER_FAR_BEHIND,

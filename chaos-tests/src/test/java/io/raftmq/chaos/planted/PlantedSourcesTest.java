@@ -1,5 +1,6 @@
 package io.raftmq.chaos.planted;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -8,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class PlantedSourcesTest {
     @Test
     void everySnippetOccursOnceInItsSource() {
-        assertThat(PlantedBugs.ALL)
+        assertThat(Stream.concat(PlantedBugs.ALL.stream(), SafetyBugs.ALL.stream()))
                 .allSatisfy(bug -> assertThat(bug.source())
                         .contains(bug.edits().get(bug.edits().size() - 1).wrong()));
     }

@@ -44,15 +44,18 @@ final class PlantedWorld extends ClassLoader {
         return new PlantedWorld(bug.hunt().packages, compiled(bug));
     }
 
-    private static Map<String, byte[]> compiled(PlantedBug bug) throws IOException {
-        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+    static String classPath() {
+        return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+    }
+
+    static Map<String, byte[]> compiled(PlantedBug bug) throws IOException {
         StringWriter complaints = new StringWriter();
         InMemory outputs = new InMemory(FILES);
         boolean compiles = COMPILER.getTask(
                         complaints,
                         outputs,
                         null,
-                        List.of("-proc:none", "-nowarn", "-implicit:none", "-cp", classPath),
+                        List.of("-proc:none", "-nowarn", "-implicit:none", "-cp", classPath()),
                         null,
                         List.of(new Source(bug.type(), bug.source())))
                 .call();

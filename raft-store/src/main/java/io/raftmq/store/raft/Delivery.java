@@ -25,7 +25,7 @@ final class Delivery {
         default void dropped() {}
     }
 
-    /** Tells whether this node's log has an entry. Until a queued truncation is done, it has another one at the same index. */
+    /** Tells whether this node's log has an entry.  */
     interface OnDisk {
         boolean has(long index, long term);
     }

@@ -8,22 +8,22 @@ import java.util.function.LongSupplier;
 /** A replica's progress, for commit notices. Thread-safe. */
 final class ReplicaCommits implements CommitProgress {
     private final LongSupplier committedIndex;
-    private final GroupLog log;
+    private final StoredEntries stored;
     private final LongPredicate leadsInTerm;
     private final boolean toleratesDelay;
     private volatile long urgentIndex;
 
     /** @param leadsInTerm must be false before this replica takes a commit index from a later leader */
-    ReplicaCommits(LongSupplier committedIndex, GroupLog log, LongPredicate leadsInTerm, boolean toleratesDelay) {
+    ReplicaCommits(LongSupplier committedIndex, StoredEntries stored, LongPredicate leadsInTerm, boolean toleratesDelay) {
         this.committedIndex = committedIndex;
-        this.log = log;
+        this.stored = stored;
         this.leadsInTerm = leadsInTerm;
         this.toleratesDelay = toleratesDelay;
     }
 
     /** The notices for the entries stored so far are not to be delayed. */
     void hurry() {
-        urgentIndex = log.lastIndex();
+        urgentIndex = stored.log().lastIndex();
     }
 
     @Override
@@ -39,6 +39,6 @@ final class ReplicaCommits implements CommitProgress {
 
     @Override
     public boolean hasStored(long term, long index) {
-        return log.term(index) == term || index < log.firstIndex();
+        return stored.isWritten(index, term);
     }
 }

@@ -111,7 +111,8 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         DiskHealth disks = host.transport().liveness().disks();
         this.slowVotes = new SlowVotes(() -> disks.own().worstMillis(), System::nanoTime);
         this.whereabouts = new StepExecutor(options.loop(), host.pool(), slowVotes::mayHoldLock);
-        this.delivery = new Delivery(this::isOnDisk, whereabouts, whereabouts::mayWait, this::deliveryFailed);
+        StoredEntries stored = new StoredEntries(log);
+this.delivery = new Delivery(options.syncBeforeAck() ? stored::isSynced : stored::isWritten, whereabouts, whereabouts::mayWait, this::deliveryFailed);
         this.history = ConfigurationHistory.load(host.state(), options.id(), log, mark);
         this.membership = new CommittedMembership(
                 history,
@@ -155,9 +156,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
                 this::applied);
         this.unconfirmed = new UnconfirmedEntries(state, log, snapshots::mark, logManager::appliedIndex);
         this.commits = new ReplicaCommits(
-                logManager::appliedIndex,
-                log,
-                term -> votes.storedTerm() == term && node.getNodeState() == State.STATE_LEADER && inAction(),
+                logManager::appliedIndex, stored, term -> votes.storedTerm() == term && node.getNodeState() == State.STATE_LEADER && inAction(),
                 listener.toleratesLateCommits());
         this.start = new StartIndexes(
                 mark, StartCheck.committedInLog(state, mark, log), log.firstIndex(), votes::storedTerm);
@@ -241,12 +240,6 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     private void applied() {
         barriers.applied();
-    }
-
-    /** The term is read first: once it matches, the truncation that made room for the entry has lowered the fsynced index. */
-    private boolean isOnDisk(long index, long term) {
-        return (log.term(index) == term && (!options.syncBeforeAck() || index <= log.syncedIndex()))
-                || index < log.firstIndex();
     }
 
     private @Nullable String refusal(Message request) {

@@ -56,7 +56,7 @@ record SnapshotMark(GroupConfiguration lastIncluded, long importedUpTo) {
         return value == null ? NONE : decode(value);
     }
 
-    private static SnapshotMark decode(byte[] value) {
+    static SnapshotMark decode(byte[] value) {
         ByteBuffer buffer = ByteBuffer.wrap(value);
         if (buffer.get() != VERSION) {
             throw new IllegalArgumentException("a snapshot mark of an unknown version: upgrade this node");

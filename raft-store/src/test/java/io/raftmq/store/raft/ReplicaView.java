@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import io.raftmq.store.state.FlushedState;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
@@ -41,7 +42,8 @@ public final class ReplicaView {
     private static final Field GROUP = JraftPatches.field(GroupLogStorage.class, "group");
     private static final Field LOG = JraftPatches.field(GroupLogStorage.class, "log");
     private static final Field VOTE = JraftPatches.field(JournalVotes.class, "vote");
-    private static final Field ADMISSION = JraftPatches.field(RunningGroup.class, "admission");
+    private static final Field HOST = JraftPatches.field(RunningGroup.class, "host");
+private static final Field ADMISSION = JraftPatches.field(RunningGroup.class, "admission");
     private static final Field MEMBERSHIP = JraftPatches.field(RunningGroup.class, "membership");
     private static final Field JOIN_POINT = JraftPatches.field(Admission.class, "joinPoint");
     private static final Field KNOWN = JraftPatches.field(CommittedMembership.class, "known");
@@ -112,6 +114,26 @@ public final class ReplicaView {
 
     public ConfigurationEntry markConfiguration() {
         return snapshots.mark().lastIncluded().toConfigurationEntry();
+    }
+
+    /** Whether a power cut now would leave this mark or a later one.  */
+    public boolean isMarkFlushed() {
+        SnapshotMark mark = snapshots.mark();
+        byte[] value = FlushedState.readLocal(host().state(), group.id(), LocalKinds.SNAPSHOT);
+        SnapshotMark flushed = value == null ? SnapshotMark.NONE : SnapshotMark.decode(value);
+        return flushed.index() >= mark.index() && flushed.importedUpTo() >= mark.importedUpTo();
+    }
+
+    public boolean isJoinPointFlushed() {
+        return FlushedState.readLocal(host().state(), group.id(), LocalKinds.JOIN_POINT) != null;
+    }
+
+    public long flushCount() {
+        return host().state().flushCount();
+    }
+
+    private HostResources host() {
+        return (HostResources) read(HOST, group);
     }
 
     public long importedUpTo() {

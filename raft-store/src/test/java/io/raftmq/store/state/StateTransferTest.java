@@ -1,5 +1,8 @@
 package io.raftmq.store.state;
 
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksDB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -67,7 +70,35 @@ class StateTransferTest {
     }
 
     @Test
-    void whatIsGivenUpWhileItIsReadEndsWellAndIsRefusedAfterwards() {
+    void whatACrashLeavesOfImportsIsDeletedAtTheNextStart() throws  RocksDBException {
+        StateStoreTest.put(to.group(GROUP), 3, 1, "old", "goes");
+        try (StateImport target = to.beginImport(GROUP)) {
+            target.put(new byte[] {1}, new byte[] {2});
+            target.commit(9, 2, local -> {});
+        }
+        to.close();
+        String path = directory.resolve("to").toString();
+        byte[] replaced = StateKeys.applied(GROUP, 1);
+        byte[] unfinished = StateKeys.applied(GROUP, 3);
+        try (RocksDB rocks = RocksDB.open(path);
+                FlushOptions flush = new FlushOptions()) {
+            rocks.put(replaced, new byte[16]);
+            rocks.put(unfinished, new byte[16]);
+            rocks.flush(flush);
+        }
+
+        to = open("to");
+        assertThat(to.group(GROUP).get(new byte[] {1})).containsExactly(2);
+        to.close();
+
+        try (RocksDB rocks = RocksDB.open(path)) {
+            assertThat(rocks.get(replaced)).isNull();
+            assertThat(rocks.get(unfinished)).isNull();
+        }
+        to = open("to");
+    }
+
+    @Test void whatIsGivenUpWhileItIsReadEndsWellAndIsRefusedAfterwards() {
         Map<String, String> content = fill(50);
         RocksStateSnapshot snapshot = from.group(GROUP).snapshot();
         StateExport export = new StateExport(snapshot);

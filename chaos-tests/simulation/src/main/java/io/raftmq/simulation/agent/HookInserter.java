@@ -1,5 +1,6 @@
 package io.raftmq.simulation.agent;
 
+import io.raftmq.simulation.hooks.StateFlushes;
 import io.raftmq.simulation.hooks.Disks;
 import io.raftmq.simulation.hooks.Entropy;
 import io.raftmq.simulation.hooks.Threads;
@@ -66,6 +67,11 @@ final class HookInserter extends MethodVisitor {
     public void visitInsn(int opcode) {
         if (opcode == Opcodes.RETURN && is(THREAD, "exit")) {
             call(Threads.class, "afterExit", "()V");
+        } else if (opcode == Opcodes.RETURN
+                && is("org/rocksdb/RocksDB", "flush")
+                && methodDescriptor.equals("(Lorg/rocksdb/FlushOptions;)V")) {
+            super.visitVarInsn(Opcodes.ALOAD, 0);
+            call(StateFlushes.class, "afterFlush", "(Ljava/lang/Object;)V");
         } else if (opcode == Opcodes.IRETURN && is(THREAD, "isInterrupted")) {
             super.visitVarInsn(Opcodes.ALOAD, 0);
             call(Threads.class, "hasPendingInterrupt", "(Ljava/lang/Thread;)Z");

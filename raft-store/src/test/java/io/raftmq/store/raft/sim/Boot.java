@@ -1,5 +1,10 @@
 package io.raftmq.store.raft.sim;
 
+import io.raftmq.store.commitlog.api.LogRecord;
+import io.raftmq.store.commitlog.api.GroupLog;
+import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
+import java.util.List;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.simulation.Host;
 import io.raftmq.store.EventLoops;
@@ -20,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /** One run of a node's store. After a crash it goes on with discarded disks, cut off and ignored, until it is closed. */
 final class Boot {
-    final char name;
+    private static final GroupId NEIGHBOR = new GroupId(1_000_000, 0);
+private static final byte[] FILLER = "x".repeat(400).getBytes(StandardCharsets.US_ASCII);
+
+final char name;
     final Host host;
     final NodeDisk disk;
     final RaftStoreOptions options;
@@ -32,7 +40,8 @@ final class Boot {
 
     private final FaultHandler faults;
     private volatile @Nullable EventLoops loops;
-    private volatile @Nullable RaftStore store;
+    private volatile @Nullable CommitLog log;
+private volatile @Nullable RaftStore store;
 
     Boot(char name, NodeDisk disk, RaftStoreOptions options, FaultHandler faults) {
         this.name = name;
@@ -56,8 +65,9 @@ final class Boot {
 
     private CommitLog openLog() {
         try {
-            return CommitLog.open(
+            log = CommitLog.open(
                     options.commitLog(), disk, () -> ThreadLocalRandom.current().nextLong(), LogThreads.real(), faults);
+return log;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -84,6 +94,18 @@ final class Boot {
 
     RaftStore store() {
         return Objects.requireNonNull(store, "the store is not open");
+    }
+
+    CommitLog log() {
+        return Objects.requireNonNull(log, "the store is not open");
+    }
+
+    /** Writes as a neighbor with {@code flush=async} does, so that a power cut has several batches to lose or tear. */
+    void appendWithoutFsync(int count) {
+        GroupLog neighbor = log().group(NEIGHBOR);
+        for (int i = 0; i < count; i++) {
+            neighbor.append(List.of(new LogRecord(LogRecord.Kind.DATA, neighbor.lastIndex() + 1, 1, ByteBuffer.wrap(FILLER))), false);
+        }
     }
 
     EventExecutor loop() {

@@ -1,5 +1,7 @@
 package io.raftmq.store.raft.sim;
 
+import org.rocksdb.RocksDB;
+import io.raftmq.simulation.hooks.StateFlushes;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.raftmq.simulation.Simulation;
@@ -67,6 +69,10 @@ final class Cluster implements AutoCloseable {
                     (what, cause) -> fail(name + ": " + what, cause),
                     moment -> at(moment, name)));
         }
+        StateFlushes.listen(database -> nodes.stream()
+                .map(Node::boot)
+                .filter(boot -> boot != null && Path.of(((RocksDB) database).getName()).startsWith(boot.options.directory()))
+                .forEach(boot -> boot.disk.stateFlushed()));
     }
 
     /** With all nodes up, and no periodic flush. */
@@ -233,8 +239,7 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        groups.forEach(Group::stopWatching);
-        network.close();
+        groups.forEach(Group::stopWatching); StateFlushes.listen(null); network.close();
         inParallel(nodes.stream().filter(node -> node.boot() != null).toList(), Node::close);
         threads.shutdown();
         levels.forEach(Logger::setLevel);

@@ -13,7 +13,7 @@ final class Coverage {
         LINK_FAULT,
         FREEZE,
         AIMED_FAULT,
-        REPLAYED_REQUEST,
+        STRAY_REQUEST,
         COMMIT,
         CERTAIN_FAILURE,
         BARRIER,

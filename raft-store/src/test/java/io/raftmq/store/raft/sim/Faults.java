@@ -104,7 +104,7 @@ final class Faults implements Moment.Listener {
 
     @Override
     public void at(Moment moment, char node) {
-        boolean onDisk = moment == Moment.WRITE || moment == Moment.VOTE_WRITE || moment == Moment.FSYNC;
+        boolean onDisk = moment == Moment.WRITE || moment == Moment.VOTE_WRITE || moment == Moment.FSYNC || moment == Moment.STATE_FLUSH;
         if (onDisk && countdowns.containsKey(node) && countdowns.merge(node, -1, Integer::sum) <= 0) {
             crash(node);
         }

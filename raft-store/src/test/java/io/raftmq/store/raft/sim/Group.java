@@ -1,5 +1,7 @@
 package io.raftmq.store.raft.sim;
 
+import com.alipay.sofa.jraft.entity.PeerId;
+import java.util.function.Consumer;
 import io.raftmq.simulation.Simulation;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.raft.ReplicaView;
@@ -13,7 +15,9 @@ final class Group {
     final Tap tap;
     final GroupMonitor monitor;
     final Witness witness;
-    private boolean watched = Simulation.isActive();
+final StrayRequests strays = new StrayRequests(this);
+    Consumer<Character> whenJoined = node -> {};
+private boolean watched = Simulation.isActive();
 
     Group(Cluster cluster, int number) {
         this.id = new GroupId(number, 0);
@@ -24,8 +28,16 @@ final class Group {
                 id.toString(),
                 peer -> cluster.hasPower(cluster.network.node(peer)),
                 this::report,
-                (moment, peer) -> cluster.at(moment, cluster.network.node(peer)));
+                this::at);
         this.witness = new Witness(this);
+    }
+
+    private void at(Moment moment, PeerId peer) {
+        char node = cluster.network.node(peer);
+        if (moment == Moment.JOINED) {
+            whenJoined.accept(node);
+        }
+        cluster.at(moment, node);
     }
 
     /** Whether private state and the wire are checked, besides the {@link Ledger}. That needs virtual time. */

@@ -40,6 +40,7 @@ final class GroupMonitor {
         final ReplicaView view;
         long checkedIndex;
         long markIndex;
+long flushCount;
         boolean joined;
         LogId lastLogged = new LogId();
         LogId membershipId = new LogId(-1, 0);
@@ -116,6 +117,10 @@ final class GroupMonitor {
         boolean elected = replica.leads() && checkLeader(replica);
         boolean trimmed = run.markIndex > 0 && replica.mark().getIndex() > run.markIndex;
         boolean joined = !run.joined && replica.joinPoint() != null;
+        if (((replica.mark().getIndex() != run.markIndex || replica.flushCount() != run.flushCount) && !replica.isMarkFlushed()) || (joined && !replica.isJoinPointFlushed())) {
+            report.accept(Invariant.DURABLE, "it acts on a mark or a join point that is not flushed: " + replica);
+        }
+        run.flushCount = replica.flushCount();
         run.markIndex = replica.mark().getIndex();
         run.joined |= joined;
         if (elected || trimmed || joined) {
@@ -150,7 +155,10 @@ final class GroupMonitor {
             return;
         }
         for (ConfigurationEntry entry : logged) {
-            if (!commits.note(entry).hasSameMembers(Voters.of(entry))) {
+            long inLog = run.view.termAt(entry.getId().getIndex());
+            if (inLog != 0 && inLog != entry.getId().getTerm()) {
+                report.accept(Invariant.CONFIGURATION, entry + " is not in its log: " + run.view);
+            } else if (!commits.note(entry).hasSameMembers(Voters.of(entry))) {
                 report.accept(
                         Invariant.CONFIGURATION, entry + " is " + commits.note(entry) + " elsewhere: " + run.view);
             }

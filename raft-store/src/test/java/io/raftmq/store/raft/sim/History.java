@@ -1,5 +1,7 @@
 package io.raftmq.store.raft.sim;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import java.util.function.Predicate;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.util.Describer;
 import io.raftmq.store.DamagedEntryException;
@@ -129,11 +131,11 @@ final class History {
         settle();
     }
 
-    /** As {@link #resume}, with another bound for this once. */
-    void resumeWithin(long millis) {
+    /** Takes the steps with another bound. */
+    void within(long millis, Runnable steps) {
         long usual = boundMillis;
         boundMillis = millis;
-        resume();
+        steps.run();
         boundMillis = usual;
     }
 
@@ -249,6 +251,14 @@ final class History {
         }
     }
 
+    /** Begins to change the voters, and waits a while for all replicas to be stalled before the first such entry. */
+    void changeVotersUntil(Set<Character> next, Predicate<EntryMeta> entry) {
+        tap.stallsBefore = entry;
+        beginVoterChange(next);
+        await(PATIENCE_MILLIS, () -> tap.stallsBefore == null);
+        tap.stallsBefore = null;
+    }
+
     void changeVoters(Set<Character> next) {
         beginVoterChange(next);
         settle();
@@ -282,13 +292,10 @@ final class History {
         note("trim below " + firstKept);
         cluster.coverage.count(Event.TRIM);
         running().forEach(each -> each.raft().trim(firstKept));
-        if (tap.stalled().isEmpty()) {
-            leader().ifPresent(
-                            leader -> await(PATIENCE_MILLIS, () -> leader.raft().firstIndex() >= firstKept));
-        }
-    }
+        leader().ifPresent(leader -> await(PATIENCE_MILLIS, () -> leader.raft().firstIndex() >= firstKept));
+}
 
-    /** Asks the leader once to hand over, without waiting. */
+/** Asks the leader once to hand over, without waiting. */
     void transferLeadership(char node) {
         note("transfer leadership to " + node);
         leader().ifPresent(leader -> {
@@ -320,6 +327,20 @@ final class History {
     void awaitJointConfiguration(char leader) {
         RaftGroup raft = replica(leader).raft();
         await(PATIENCE_MILLIS, () -> raft.membership().learners().isEmpty() && !raft.membershipSettled());
+    }
+
+    /** The change in flight is on a side that cannot commit it, and no longer keeps the other side from changing its voters. */
+    void abandonChange() {
+        change = null;
+        possibleVoters.retainAll(Set.of(voters));
+    }
+
+    void idle(long millis) {
+        await(millis, () -> false);
+    }
+
+    void awaitNoLeaderOn(char node) {
+        require(Invariant.STEPS_DOWN, node + " does not step down", () -> replica(node).leaderTerm == 0);
     }
 
     /** Waits a while for every leader to step down. */

@@ -4,7 +4,7 @@ package io.raftmq.store.raft.sim;
 enum Invariant {
     ONE_LEADER("one leader per term"),
     COMMITTED_ENTRY("a committed entry is never lost or changed"),
-    DURABLE("an entry is fsynced before it is acknowledged or applied, and on a quorum when it is committed"),
+    DURABLE("what a replica acknowledges or acts on is durable, and a committed entry is so on a quorum"),
     VOTE("a vote is durable, final and given only to a candidate with a log as recent"),
     STALE_TERM("a replica accepts nothing from an earlier term"),
     SENT_COMMIT("a commit index that is sent was committed"),

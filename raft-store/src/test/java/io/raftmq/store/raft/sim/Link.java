@@ -1,5 +1,6 @@
 package io.raftmq.store.raft.sim;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
@@ -122,6 +123,9 @@ final class Link {
         Message admitted = exchange.group.tap.admitted(from, to, exchange.request);
         if (admitted == exchange.request) {
             write(exchange, correlation, bytes);
+            if (admitted instanceof InstallSnapshotRequest && exchange.group.tap.repeatsInstalls) {
+                writeUnasked(exchange.group, from, admitted);
+            }
             return;
         }
         refuse(correlation);
@@ -144,7 +148,7 @@ final class Link {
                 FrameSocket.encode(FrameKind.REQUEST, correlation, request));
     }
 
-    /** Delivers a request that {@code sender} has sent before, on whichever connection. */
+    /** Delivers a request in the name of {@code sender}, whose connection this need not be. */
     void replay(Group group, char sender, Message request) {
         requests.pass(() -> writeUnasked(group, sender, request));
     }

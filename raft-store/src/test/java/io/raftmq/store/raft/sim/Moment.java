@@ -5,6 +5,7 @@ enum Moment {
     WRITE,
     FSYNC,
     VOTE_WRITE,
+STATE_FLUSH,
     VOTE_ASKED,
     VOTE_GRANTED,
     ELECTED,

@@ -134,7 +134,7 @@ final class Network implements AutoCloseable {
         later(() -> reset.forEach(Link::close));
     }
 
-    /** Delivers an earlier request again, if its receiver can be reached at all. */
+    /** Delivers a request that its sender does not wait for, if its receiver can be reached at all. */
     boolean replay(Group group, char from, char to, Message request) {
         List<Link> usable = links(link -> link.to == to && link.isUsable());
         usable.stream().findFirst().ifPresent(link -> link.replay(group, from, request));

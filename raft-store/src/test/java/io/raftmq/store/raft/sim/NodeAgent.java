@@ -65,6 +65,9 @@ final class NodeAgent {
     private void run(Boot boot) {
         try {
             cluster.open(boot);
+            if (!boot.crashed && !boot.log().damaged().isEmpty()) {
+                cluster.fail(name + " has taken a torn write for corruption: " + boot.log().damaged(), null);
+            }
             Set<GroupId> stored = new HashSet<>(boot.store().localGroups());
             while (!boot.crashed && !stopping) {
                 while (!tasks.isEmpty() && !boot.crashed) {
@@ -75,7 +78,8 @@ final class NodeAgent {
                         reconcile(boot, placement, stored);
                     }
                 }
-                Thread.sleep(20 + random.nextInt(80));
+                boot.appendWithoutFsync(random.nextInt(3) == 0 ? 3 : 0);
+Thread.sleep(20 + random.nextInt(80));
             }
         } catch (InterruptedException | RuntimeException e) {
             if (!boot.crashed) {
@@ -125,7 +129,7 @@ final class NodeAgent {
         if (replica[0].runs()) {
             replica[0].reads.lastEntries(10);
             for (int i = random.nextInt(6); i > 0; i--) {
-                group.witness.replay(random, name);
+                group.strays.replay(random, name);
             }
             cluster.at(Moment.REPLICA_STARTS, name);
         }

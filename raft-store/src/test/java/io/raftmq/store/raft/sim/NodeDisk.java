@@ -78,12 +78,20 @@ final class NodeDisk implements Disk {
     @Override
     public void close() {}
 
+    /** A flush of the state has written its files, and takes a while to return. */
+    void stateFlushed() {
+        moments.accept(Moment.STATE_FLUSH);
+        sleep(ThreadLocalRandom.current().nextLong(2_000_000, ThreadLocalRandom.current().nextInt(4) == 0 ? 150_000_000 : 10_000_000) + extraFsyncNanos);
+    }
+
     private void takeTime() {
-        if (Simulation.isActive()) {
-            long end = System.nanoTime() + ThreadLocalRandom.current().nextLong(300_000, 1_500_000) + extraFsyncNanos;
-            for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
-                LockSupport.parkNanos(left);
-            }
+        sleep(ThreadLocalRandom.current().nextLong(300_000, 1_500_000) + extraFsyncNanos);
+    }
+
+    private static void sleep(long nanos) {
+        long end = System.nanoTime() + nanos;
+        for (long left = nanos; left > 0 && Simulation.isActive(); left = end - System.nanoTime()) {
+            LockSupport.parkNanos(left);
         }
     }
 

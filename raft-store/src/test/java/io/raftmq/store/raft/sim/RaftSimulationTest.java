@@ -44,8 +44,16 @@ final class RaftSimulationTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    void everySplitAtEveryStepOfAChangeOfVoters() throws InterruptedException {
+        assumeTrue(Simulation.isActive());
+        boolean silent = Long.getLong("chaos.seed", 1) % 2 == 0;
+
+        assertThat(Sweep.run(Topology.nodes("A"), silent) + Sweep.run(Topology.nodes("AB"), silent)).isEqualTo(171);
+    }
+
+    @ParameterizedTest @EnumSource
     void directedHistory(Schedule schedule) {
         assertThatCode(() -> schedule.run(BOUND_MILLIS)).doesNotThrowAnyException();
     }

@@ -85,6 +85,7 @@ final class RandomHistory {
         placements.forEach(placement -> {
             placement.group.tap.heal();
             placement.group.tap.losesHandovers = false;
+placement.group.whenJoined = node -> {};
         });
         agents.forEach(agent -> agent.downUntilMillis = 0);
         NodeAgent absent = agents.get(random.nextInt(agents.size()));

@@ -1,5 +1,6 @@
 package io.raftmq.store.raft.sim;
 
+import io.raftmq.simulation.Simulation;
 import static io.raftmq.store.raft.sim.Topology.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -125,8 +126,74 @@ enum Schedule {
             assertThat(history.learnersKnownTo('A')).isEmpty();
         }
     },
-    MAJORITY_FORGETS {
+    /** A is cut off with D just as it makes D a voter. C is erased and returns to A's side, where it must not complete A's quorum. */
+    DEPOSED_LEADER_MEETS_A_RETURNED_REPLICA {
         @Override
+        void play(Cluster cluster, History history) {
+            history.lead('A');
+            while (history.learners().isEmpty()) {
+                history.addLearner('D');
+            }
+            history.changeVotersUntil(nodes("ABD"), entry -> entry.getOldPeersCount() > 0);
+            cluster.partition(nodes("AD"), true);
+            history.abandonChange();
+            history.resume();
+            moveAndErase(history, 'C', 'E');
+            cluster.partition(nodes("ACD"), false);
+            history.addLearner('C');
+            history.sendAndForget(1);
+            history.awaitNoLeaderOn('A');
+        }
+    },
+
+    /** C's power fails before its first flush, and the voters change while it is down. D and E then need its vote. */
+    INITIAL_VOTER_CRASHES_EARLY {
+        @Override
+        void play(Cluster cluster, History history) {
+            cluster.kill(nodes("C"));
+            while (history.voters().size() < 5) {
+                history.addLearner('D');
+                history.addLearner('E');
+                history.changeVoters(nodes("ABCDE"));
+            }
+            long last = history.send(1);
+            nodes("DE").forEach(node -> history.awaitApplied(node, last));
+            cluster.kill(nodes("AB"));
+            history.reportVoters();
+            cluster.start(nodes("C"));
+        }
+    },
+
+    /** The leader trims past D's next index before D has heard of it, and so sends it only snapshots. */
+    LEADER_TRIMS_PAST_AN_UNCONFIRMED_LEARNER {
+        @Override
+        void play(Cluster cluster, History history) {
+            history.deafen('D');
+            while (history.learners().isEmpty()) {
+                history.addLearner('D');
+            }
+            long last = history.send(10);
+            history.trim(last);
+            history.idle(5_000); // until the heartbeats that follow a commit have ended
+            history.unstall('D');
+            history.within(Simulation.isActive() ? 5_000 : GENEROUS_MILLIS, () -> history.awaitApplied('D', last));
+        }
+    },
+
+    /** Each request to install a snapshot arrives a second time while the first one runs. */
+    INSTALL_ARRIVES_TWICE {
+        @Override
+        void play(Cluster cluster, History history) {
+            history.trim(history.send(10));
+            history.group.tap.repeatsInstalls = true;
+            while (history.learners().isEmpty()) {
+                history.addLearner('D');
+            }
+            history.within(Simulation.isActive() ? 5_000 : GENEROUS_MILLIS, () -> history.awaitApplied('D', history.ledger.lastIndex()));
+        }
+    },
+
+    MAJORITY_FORGETS { @Override
         void play(Cluster cluster, History history) {
             while (cluster.coverage.of(Coverage.Event.MAJORITY_FORGETS) == 0) {
                 history.majorityForgets(20);
@@ -175,7 +242,7 @@ enum Schedule {
                 long created = history.ledger.lastIndex();
                 history.voters().forEach(node -> history.awaitApplied(node, created));
                 play(cluster, history);
-                history.resumeWithin(boundMillis);
+                history.within(boundMillis, history::resume);
                 cluster.heal();
                 history.finish();
             } catch (AssertionError e) {

@@ -26,13 +26,19 @@ final class Tap {
     /** The nodes whose responses are lost, after they have handled the request. */
     final Set<Character> unheard = ConcurrentHashMap.newKeySet();
 
+    /** No request passes between these nodes and the others, although the nodes reach each other. */
+    volatile Set<Character> apart = Set.of();
+
     /** Leaders of this term and earlier ones reach nobody. */
     volatile long mutedTerm;
 
     /** Whether a leader's requests that a successor stand for election are lost. */
     volatile boolean losesHandovers;
 
-    /** All replicas are stalled just before the next entry that passes this test. */
+    /** Whether each request to install a snapshot is delivered twice. */
+volatile boolean repeatsInstalls;
+
+/** All replicas are stalled just before the next entry that passes this test. */
     volatile @Nullable Predicate<EntryMeta> stallsBefore;
 
     private final Ledger ledger;
@@ -64,6 +70,7 @@ final class Tap {
     void heal() {
         stalled().forEach(this::unstall);
         unheard.clear();
+apart = Set.of();
     }
 
     Set<Character> stalled() {
@@ -83,8 +90,8 @@ final class Tap {
     /** The request itself if it passes. Otherwise its sender is refused, and the receiver gets the part that is returned, if any. */
     @Nullable
     Message admitted(char from, char to, Message request) {
-        if (request instanceof AppendEntriesRequest append) {
-            stallIfAwaited(append);
+ if (apart.contains(from) != apart.contains(to)) { return null; }
+ if (request instanceof AppendEntriesRequest append) { stallIfAwaited(append);
             long last = append.getEntriesCount() == 0 ? 0 : append.getPrevLogIndex() + append.getEntriesCount();
             long limit = limit(from, to, append.getTerm(), last);
             return last <= limit ? request : append.getPrevLogIndex() < limit ? upTo(limit, append) : null;

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds each of a group's messages against the state of the replica that sent it: whatever a replica tells a peer must be true, and
- * durable if the peer relies on it. It also keeps requests, so that they can be delivered again much later. Virtual time only.
+ * durable if the peer relies on it.  Virtual time only.
  */
 final class Witness {
-    private static final int KEPT_REQUESTS = 200;
+    
 
     /** A request, and what held when it was delivered. */
     static final class Exchange {
@@ -59,12 +59,10 @@ final class Witness {
     /** What held when a replica was asked to confirm that it leads. */
     record Claim(long nanos, long committed, long leaderTerm) {}
 
-    private record Sent(char from, char to, Message request) {}
+    
 
     private final Group group;
     private final Commits commits;
-    private final Random sampling = new Random(1);
-    private final List<Sent> kept = new ArrayList<>();
     /** By leader and follower: when the last request was sent whose term the follower is known to have accepted. */
     private final Map<Way, Long> acceptedNanos = new HashMap<>();
 
@@ -94,7 +92,7 @@ final class Witness {
         } else if (request instanceof TimeoutNowRequest) {
             group.cluster.at(Moment.HANDOVER, from);
         }
-        keep(new Sent(from, to, request));
+        group.strays.keep(from, to, request);
         return exchange;
     }
 
@@ -108,7 +106,7 @@ final class Witness {
         if (sender != null) {
             LogId entry = new LogId(notice.getCommittedIndex(), notice.getTerm());
             require(isCommitted(entry), Invariant.SENT_COMMIT, "it sends a commit notice for " + entry, sender);
-            keep(new Sent(from, to, notice));
+            group.strays.keep(from, to, notice);
         }
     }
 
@@ -347,34 +345,6 @@ final class Witness {
                 .mapToLong(Commits.Voters::index)
                 .max()
                 .orElse(0);
-    }
-
-    /** Delivers an earlier request again: to {@code node}, or with null to any. Raft must not depend on when a message arrives. */
-    void replay(Random random, @Nullable Character node) {
-        List<Sent> some =
-                kept.stream().filter(each -> node == null || each.to() == node).toList();
-        if (!some.isEmpty()) {
-            // The latest requests can still be current.
-            Sent sent = some.get(
-                    some.size() - 1 - random.nextInt(random.nextBoolean() ? Math.min(4, some.size()) : some.size()));
-            if (group.cluster.network.replay(group, sent.from(), sent.to(), sent.request())) {
-                group.cluster.coverage.count(Event.REPLAYED_REQUEST);
-            }
-        }
-    }
-
-    /** Keeps a sample of the many appends, and all requests of the rarer kinds. */
-    private void keep(Sent sent) {
-        boolean common = sent.request() instanceof AppendEntriesRequest
-                || sent.request() instanceof ReadIndexRequest
-                || (sent.request() instanceof RequestVoteRequest vote && vote.getPreVote());
-        if ((common && sampling.nextInt(8) > 0) || sent.request().getSerializedSize() > 4_096) {
-            return;
-        }
-        if (kept.size() == KEPT_REQUESTS) {
-            kept.remove(sampling.nextInt(KEPT_REQUESTS));
-        }
-        kept.add(sent);
     }
 
     private boolean isCommitted(LogId entry) {

@@ -20,28 +20,36 @@ final class Workload {
     private final Random random;
     /** How many more bursts that exceed the log cache this history can afford. */
     private int bursts;
+/** For 200 other steps. */
+private final int deposals;
 
     Workload(Cluster cluster, List<NodeAgent> agents, Random random) {
         this.cluster = cluster;
         this.agents = agents;
         this.random = random;
-        this.bursts = random.nextInt(3) == 0 ? 2 : 0;
+        this.deposals = 2 << random.nextInt(3);
+this.bursts = random.nextInt(3) == 0 ? 2 : 0;
     }
 
     Placement newGroup(boolean syncs) {
         Set<Character> voters = someNodes();
         Character firstLeader =
                 random.nextBoolean() ? null : any(List.copyOf(voters)).orElseThrow();
-        return new Placement(
-                cluster.newGroup(), voters, firstLeader, syncs, random.nextInt(5) > 0, random.nextInt(3) == 0);
+        Group group = cluster.newGroup();
+        group.whenJoined = node -> {
+            // A replica that has yet to copy the log is the easiest to mislead.
+            group.strays.replay(random, node);
+            group.strays.askForVote(random, node);
+        };
+        return new Placement(group, voters, firstLeader, syncs, random.nextInt(5) > 0, random.nextInt(3) == 0);
     }
 
     void step(Placement placement) {
-        int choice = random.nextInt(200);
+        int choice = random.nextInt(200 + deposals);
         Optional<Replica> leader = anyAwake(placement.leaders());
         Optional<Replica> replica = anyAwake(placement.replicas());
         if (choice < 80) {
-            leader.filter(each -> !placement.quiet || choice < 10).ifPresent(this::send);
+            leader.filter(each -> choice < (placement.quiet ? 8 : 45)).ifPresent(this::send);
         } else if (choice < 100) {
             leader.ifPresent(each -> each.reads.barrier());
         } else if (choice < 115) {
@@ -49,7 +57,7 @@ final class Workload {
         } else if (choice < 140) {
             replica.ifPresent(each -> read(placement, each));
         } else if (choice < 155) {
-            placement.group.witness.replay(random, null);
+            placement.group.strays.replay(random, null);
         } else if (choice < 166) {
             trim(placement);
         } else if (choice < 174) {
@@ -58,11 +66,38 @@ final class Workload {
             leader.ifPresent(this::transfer);
         } else if (choice < 182) {
             replica.ifPresent(this::restart);
-        } else if (choice < 188) {
+        } else if (choice < 186) {
             disturb(placement.group);
-        } else {
+        } else if (choice < 198) {
             placement.group.tap.heal();
+        } else if (choice < 200) {
+            placement.group.strays.askForVote(random, anyNode());
+        } else {
+            leader.ifPresent(each -> depose(placement, each));
         }
+    }
+
+    /**
+     * Splits only this group, and has the other side elect a leader. The old one does not notice, since its peers' nodes are healthy. It
+     * collects entries that will be truncated, perhaps with a change of members among them.
+     */
+    private void depose(Placement placement, Replica leader) {
+        Group group = placement.group;
+        Set<Character> side = new TreeSet<>(List.of(leader.node, random.nextBoolean() ? leader.node : anyNode()));
+        group.note("only this group is split at " + side);
+        group.tap.apart = side;
+        leader.propose(leader.leaderTerm, 1 + random.nextInt(random.nextBoolean() ? 2 : 20), Replica.SMALL_BYTES);
+        if (random.nextBoolean()) {
+            placement.targets = someNodes();
+            group.note("targets " + placement.targets);
+            agents.get(leader.node - 'A').submit(boot -> {
+                if (leader.runs()) {
+                    placement.move(leader);
+                    boot.store().flushSoon();
+                }
+            });
+        }
+        any(placement.voters().stream().filter(node -> !side.contains(node)).toList()).ifPresent(group.strays::startElection);
     }
 
     private void send(Replica leader) {
