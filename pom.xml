@@ -756,7 +756,7 @@
                   <planted.all-seeds>true</planted.all-seeds>
                   <lite.seeds>2000</lite.seeds>
                   <fuzz.percent>100</fuzz.percent>
-                  <raft.sim.histories>1000</raft.sim.histories>
+                  <raft.sim.cpu.seconds>1800</raft.sim.cpu.seconds>
                   <waiting.retries>1000000</waiting.retries>
                 </systemPropertyVariables>
               </configuration>

@@ -1,8 +1,8 @@
 package io.raftmq.chaos.planted;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The cheap checks of all planted bugs; {@link PlantedBugsTest} compiles and runs them. */

@@ -15,10 +15,12 @@ final class SafetyBugs {
     private SafetyBugs() {}
 
     private static List<PlantedBug> read() {
-        try (InputStream in = Objects.requireNonNull(SafetyBugs.class.getResourceAsStream("/planted/raft-safety.txt"))) {
+        try (InputStream in =
+                Objects.requireNonNull(SafetyBugs.class.getResourceAsStream("/planted/raft-safety.txt"))) {
             List<PlantedBug> bugs = new ArrayList<>();
             for (String paragraph : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\\R\\R", -1)) {
-                List<String> lines = paragraph.lines().filter(line -> !line.startsWith("#")).toList();
+                List<String> lines =
+                        paragraph.lines().filter(line -> !line.startsWith("#")).toList();
                 if (!lines.isEmpty()) {
                     bugs.add(parse(lines));
                 }

@@ -36,9 +36,12 @@ final class SafetyBugsTest {
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
-    void theRandomRunFindsAllAndNineInTenWithinTheBudgetOfACommit(@TempDir Path directory) throws IOException, InterruptedException {
+    void theRandomRunFindsAllAndNineInTenWithinTheBudgetOfACommit(@TempDir Path directory)
+            throws IOException, InterruptedException {
         Pattern selected = Pattern.compile(System.getProperty("planted.safety"));
-        List<PlantedBug> bugs = SafetyBugs.ALL.stream().filter(bug -> selected.matcher(bug.what()).find()).toList();
+        List<PlantedBug> bugs = SafetyBugs.ALL.stream()
+                .filter(bug -> selected.matcher(bug.what()).find())
+                .toList();
         List<PlantedBug> missed = new ArrayList<>();
         List<PlantedBug> late = new ArrayList<>();
         for (PlantedBug bug : bugs) {
@@ -52,7 +55,9 @@ final class SafetyBugsTest {
 
         assertThat(bugs).as("selected").isNotEmpty();
         assertThat(missed).as("not found in %d s of CPU", RELEASE_SECONDS).isEmpty();
-        assertThat(late).as("found after more than %d s of CPU", COMMIT_SECONDS).hasSizeLessThanOrEqualTo((bugs.size() + 9) / 10);
+        assertThat(late)
+                .as("found after more than %d s of CPU", COMMIT_SECONDS)
+                .hasSizeLessThanOrEqualTo((bugs.size() + 9) / 10);
     }
 
     /** Returns the CPU time after which the bug was found. */

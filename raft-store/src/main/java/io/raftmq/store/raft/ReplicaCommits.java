@@ -1,6 +1,5 @@
 package io.raftmq.store.raft;
 
-import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.transport.CommitProgress;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -14,7 +13,8 @@ final class ReplicaCommits implements CommitProgress {
     private volatile long urgentIndex;
 
     /** @param leadsInTerm must be false before this replica takes a commit index from a later leader */
-    ReplicaCommits(LongSupplier committedIndex, StoredEntries stored, LongPredicate leadsInTerm, boolean toleratesDelay) {
+    ReplicaCommits(
+            LongSupplier committedIndex, StoredEntries stored, LongPredicate leadsInTerm, boolean toleratesDelay) {
         this.committedIndex = committedIndex;
         this.stored = stored;
         this.leadsInTerm = leadsInTerm;

@@ -112,7 +112,11 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         this.slowVotes = new SlowVotes(() -> disks.own().worstMillis(), System::nanoTime);
         this.whereabouts = new StepExecutor(options.loop(), host.pool(), slowVotes::mayHoldLock);
         StoredEntries stored = new StoredEntries(log);
-this.delivery = new Delivery(options.syncBeforeAck() ? stored::isSynced : stored::isWritten, whereabouts, whereabouts::mayWait, this::deliveryFailed);
+        this.delivery = new Delivery(
+                options.syncBeforeAck() ? stored::isSynced : stored::isWritten,
+                whereabouts,
+                whereabouts::mayWait,
+                this::deliveryFailed);
         this.history = ConfigurationHistory.load(host.state(), options.id(), log, mark);
         this.membership = new CommittedMembership(
                 history,
@@ -156,7 +160,9 @@ this.delivery = new Delivery(options.syncBeforeAck() ? stored::isSynced : stored
                 this::applied);
         this.unconfirmed = new UnconfirmedEntries(state, log, snapshots::mark, logManager::appliedIndex);
         this.commits = new ReplicaCommits(
-                logManager::appliedIndex, stored, term -> votes.storedTerm() == term && node.getNodeState() == State.STATE_LEADER && inAction(),
+                logManager::appliedIndex,
+                stored,
+                term -> votes.storedTerm() == term && node.getNodeState() == State.STATE_LEADER && inAction(),
                 listener.toleratesLateCommits());
         this.start = new StartIndexes(
                 mark, StartCheck.committedInLog(state, mark, log), log.firstIndex(), votes::storedTerm);

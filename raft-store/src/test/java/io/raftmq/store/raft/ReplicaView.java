@@ -1,6 +1,5 @@
 package io.raftmq.store.raft;
 
-import io.raftmq.store.state.FlushedState;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
@@ -16,6 +15,7 @@ import com.alipay.sofa.jraft.util.SegmentList;
 import io.raftmq.store.Membership;
 import io.raftmq.store.commitlog.api.GroupLog;
 import io.raftmq.store.commitlog.api.Vote;
+import io.raftmq.store.state.FlushedState;
 import io.raftmq.store.transport.JraftPatches;
 import java.lang.reflect.Field;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class ReplicaView {
     private static final Field LOG = JraftPatches.field(GroupLogStorage.class, "log");
     private static final Field VOTE = JraftPatches.field(JournalVotes.class, "vote");
     private static final Field HOST = JraftPatches.field(RunningGroup.class, "host");
-private static final Field ADMISSION = JraftPatches.field(RunningGroup.class, "admission");
+    private static final Field ADMISSION = JraftPatches.field(RunningGroup.class, "admission");
     private static final Field MEMBERSHIP = JraftPatches.field(RunningGroup.class, "membership");
     private static final Field JOIN_POINT = JraftPatches.field(Admission.class, "joinPoint");
     private static final Field KNOWN = JraftPatches.field(CommittedMembership.class, "known");
@@ -121,7 +121,9 @@ private static final Field ADMISSION = JraftPatches.field(RunningGroup.class, "a
         SnapshotMark mark = snapshots.mark();
         byte[] value = FlushedState.readLocal(host().state(), group.id(), LocalKinds.SNAPSHOT);
         SnapshotMark flushed = value == null ? SnapshotMark.NONE : SnapshotMark.decode(value);
-        return flushed.index() >= mark.index() && flushed.importedUpTo() >= mark.importedUpTo();
+        // A later snapshot can bring an earlier state: a leader offers its own before it has replayed its log.
+        return flushed.index() > mark.index()
+                || (flushed.index() == mark.index() && flushed.importedUpTo() == mark.importedUpTo());
     }
 
     public boolean isJoinPointFlushed() {
@@ -166,6 +168,11 @@ private static final Field ADMISSION = JraftPatches.field(RunningGroup.class, "a
         return offset >= 0 && offset < cache.size()
                 ? ((LogEntry) cache.get((int) offset)).getId().getTerm()
                 : stored.term(index);
+    }
+
+    /** Unlike the other methods, this one may wait. */
+    public @Nullable LogEntry entry(long index) {
+        return services.logManager().getEntry(index);
     }
 
     /** Whether the entry is in the log on the disk; {@code synced}: and has been fsynced. */

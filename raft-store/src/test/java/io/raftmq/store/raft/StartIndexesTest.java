@@ -12,7 +12,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StartIndexesTest {
     private long term = 3;
     private final StartIndexes start = new StartIndexes(
-            new SnapshotMark(new GroupConfiguration(10, 2, List.of(), List.of(), List.of(), List.of()), 0), 20, 10, () -> term);
+            new SnapshotMark(new GroupConfiguration(10, 2, List.of(), List.of(), List.of(), List.of()), 0),
+            20,
+            10,
+            () -> term);
 
     @ParameterizedTest
     @CsvSource({"21, 20, 10", "10, 10, 10", "10, 25, 10", "10, 20, 25"})

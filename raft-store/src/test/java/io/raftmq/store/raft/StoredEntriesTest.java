@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 class StoredEntriesTest {
     @Test
     void anEntryThatIsYetToBeTruncatedDoesNotCountAsItsReplacement(@TempDir Path directory) {
-        try (CommitLog commitLog = CommitLog.open(CommitLogOptions.of(directory).withSegments(1 << 20, 1 << 16), (what, cause) -> {})) {
+        try (CommitLog commitLog =
+                CommitLog.open(CommitLogOptions.of(directory).withSegments(1 << 20, 1 << 16), (what, cause) -> {})) {
             GroupLog log = commitLog.group(new GroupId(7, 0));
             StoredEntries stored = new StoredEntries(log);
             log.append(List.of(entry(1, 1), entry(2, 1)), true);

@@ -1,8 +1,5 @@
 package io.raftmq.store.state;
 
-import org.rocksdb.FlushOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksDB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,6 +19,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /** A state leaves one store as a stream and enters another. */
 class StateTransferTest {
@@ -70,7 +70,7 @@ class StateTransferTest {
     }
 
     @Test
-    void whatACrashLeavesOfImportsIsDeletedAtTheNextStart() throws  RocksDBException {
+    void whatACrashLeavesOfImportsIsDeletedAtTheNextStart() throws RocksDBException {
         StateStoreTest.put(to.group(GROUP), 3, 1, "old", "goes");
         try (StateImport target = to.beginImport(GROUP)) {
             target.put(new byte[] {1}, new byte[] {2});
@@ -98,7 +98,8 @@ class StateTransferTest {
         to = open("to");
     }
 
-    @Test void whatIsGivenUpWhileItIsReadEndsWellAndIsRefusedAfterwards() {
+    @Test
+    void whatIsGivenUpWhileItIsReadEndsWellAndIsRefusedAfterwards() {
         Map<String, String> content = fill(50);
         RocksStateSnapshot snapshot = from.group(GROUP).snapshot();
         StateExport export = new StateExport(snapshot);

@@ -1,8 +1,8 @@
 package io.raftmq.simulation.agent;
 
-import io.raftmq.simulation.hooks.StateFlushes;
 import io.raftmq.simulation.hooks.Disks;
 import io.raftmq.simulation.hooks.Entropy;
+import io.raftmq.simulation.hooks.StateFlushes;
 import io.raftmq.simulation.hooks.Threads;
 import org.objectweb.asm.Label;
 import org.objectweb.asm.MethodVisitor;

@@ -1,21 +1,21 @@
 package io.raftmq.store.raft.sim;
 
-import io.raftmq.store.commitlog.api.LogRecord;
-import io.raftmq.store.commitlog.api.GroupLog;
-import java.nio.charset.StandardCharsets;
-import java.nio.ByteBuffer;
-import java.util.List;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftmq.simulation.Host;
 import io.raftmq.store.EventLoops;
 import io.raftmq.store.FaultHandler;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.commitlog.CommitLog;
+import io.raftmq.store.commitlog.api.GroupLog;
+import io.raftmq.store.commitlog.api.LogRecord;
 import io.raftmq.store.commitlog.write.LogThreads;
 import io.raftmq.store.raft.RaftStore;
 import io.raftmq.store.raft.RaftStoreOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /** One run of a node's store. After a crash it goes on with discarded disks, cut off and ignored, until it is closed. */
 final class Boot {
     private static final GroupId NEIGHBOR = new GroupId(1_000_000, 0);
-private static final byte[] FILLER = "x".repeat(400).getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] FILLER = "x".repeat(400).getBytes(StandardCharsets.US_ASCII);
 
-final char name;
+    final char name;
     final Host host;
     final NodeDisk disk;
     final RaftStoreOptions options;
@@ -41,7 +41,7 @@ final char name;
     private final FaultHandler faults;
     private volatile @Nullable EventLoops loops;
     private volatile @Nullable CommitLog log;
-private volatile @Nullable RaftStore store;
+    private volatile @Nullable RaftStore store;
 
     Boot(char name, NodeDisk disk, RaftStoreOptions options, FaultHandler faults) {
         this.name = name;
@@ -67,7 +67,7 @@ private volatile @Nullable RaftStore store;
         try {
             log = CommitLog.open(
                     options.commitLog(), disk, () -> ThreadLocalRandom.current().nextLong(), LogThreads.real(), faults);
-return log;
+            return log;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -104,7 +104,9 @@ return log;
     void appendWithoutFsync(int count) {
         GroupLog neighbor = log().group(NEIGHBOR);
         for (int i = 0; i < count; i++) {
-            neighbor.append(List.of(new LogRecord(LogRecord.Kind.DATA, neighbor.lastIndex() + 1, 1, ByteBuffer.wrap(FILLER))), false);
+            neighbor.append(
+                    List.of(new LogRecord(LogRecord.Kind.DATA, neighbor.lastIndex() + 1, 1, ByteBuffer.wrap(FILLER))),
+                    false);
         }
     }
 

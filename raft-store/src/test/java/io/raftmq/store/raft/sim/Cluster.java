@@ -1,10 +1,9 @@
 package io.raftmq.store.raft.sim;
 
-import org.rocksdb.RocksDB;
-import io.raftmq.simulation.hooks.StateFlushes;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.raftmq.simulation.Simulation;
+import io.raftmq.simulation.hooks.StateFlushes;
 import io.raftmq.store.raft.sim.Coverage.Event;
 import io.raftmq.store.raft.sim.Topology.Way;
 import java.io.IOException;
@@ -27,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDB;
 import org.slf4j.LoggerFactory;
 
 /** Five nodes, their groups, and the faults that hit all groups of a node or a link. */
@@ -71,7 +71,8 @@ final class Cluster implements AutoCloseable {
         }
         StateFlushes.listen(database -> nodes.stream()
                 .map(Node::boot)
-                .filter(boot -> boot != null && Path.of(((RocksDB) database).getName()).startsWith(boot.options.directory()))
+                .filter(boot ->
+                        boot != null && Path.of(((RocksDB) database).getName()).startsWith(boot.options.directory()))
                 .forEach(boot -> boot.disk.stateFlushed()));
     }
 
@@ -239,7 +240,9 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        groups.forEach(Group::stopWatching); StateFlushes.listen(null); network.close();
+        groups.forEach(Group::stopWatching);
+        StateFlushes.listen(null);
+        network.close();
         inParallel(nodes.stream().filter(node -> node.boot() != null).toList(), Node::close);
         threads.shutdown();
         levels.forEach(Logger::setLevel);

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The faults of nodes and links in one history. Each strikes a node either at a random time or at an armed {@link Moment}. A history
@@ -23,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class Faults implements Moment.Listener {
     private enum Kind {
         CRASH(5),
-        CRASH_AT_A_LATER_WRITE(3),
+        CRASH_AT_A_LATER_WRITE(8),
         CRASH_OF_ALL(1),
         SHUTDOWN(1),
         ISOLATION(3),
@@ -46,6 +47,10 @@ final class Faults implements Moment.Listener {
     /** A pause of this length is noticed whenever a node has no slack. */
     private static final int NOTICED_PAUSE_MILLIS = 700;
 
+    private static final List<Moment> MOMENTS = Stream.of(Moment.values())
+            .flatMap(moment -> Collections.nCopies(moment.weight, moment).stream())
+            .toList();
+
     private final Cluster cluster;
     private final List<NodeAgent> agents;
     private final Random random;
@@ -64,17 +69,18 @@ final class Faults implements Moment.Listener {
         this.random = random;
         this.powerCuts = powerCuts;
         for (Kind kind : Kind.values()) {
-            kinds.addAll(Collections.nCopies(random.nextInt(3) == 0 && kind != Kind.CRASH ? 0 : kind.weight, kind));
+            kinds.addAll(Collections.nCopies(
+                    random.nextInt(3) == 0 && kind != Kind.CRASH_AT_A_LATER_WRITE ? 0 : kind.weight, kind));
         }
     }
 
     /** Strikes a node now, or arms a fault. */
     void inject() {
         Kind kind = kinds.get(random.nextInt(kinds.size()));
-        if (random.nextInt(3) == 0) {
+        if (random.nextInt(5) == 0) {
             strike(kind, anyNode());
         } else {
-            armed.put(Moment.values()[random.nextInt(Moment.values().length)], kind);
+            armed.put(MOMENTS.get(random.nextInt(MOMENTS.size())), kind);
         }
     }
 
@@ -104,7 +110,10 @@ final class Faults implements Moment.Listener {
 
     @Override
     public void at(Moment moment, char node) {
-        boolean onDisk = moment == Moment.WRITE || moment == Moment.VOTE_WRITE || moment == Moment.FSYNC || moment == Moment.STATE_FLUSH;
+        boolean onDisk = moment == Moment.WRITE
+                || moment == Moment.VOTE_WRITE
+                || moment == Moment.FSYNC
+                || moment == Moment.STATE_FLUSH;
         if (onDisk && countdowns.containsKey(node) && countdowns.merge(node, -1, Integer::sum) <= 0) {
             crash(node);
         }
@@ -123,7 +132,7 @@ final class Faults implements Moment.Listener {
         }
         switch (kind) {
             case CRASH -> crash(node);
-            case CRASH_AT_A_LATER_WRITE -> countdowns.put(node, 1 + random.nextInt(6));
+            case CRASH_AT_A_LATER_WRITE -> countdowns.put(node, 1 + random.nextInt(2 << random.nextInt(4)));
             case CRASH_OF_ALL -> Topology.NODES.forEach(this::crash);
             case SHUTDOWN -> agent(node).stop();
             case ISOLATION -> split(Set.of(node));

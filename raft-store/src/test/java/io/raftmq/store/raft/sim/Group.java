@@ -1,7 +1,5 @@
 package io.raftmq.store.raft.sim;
 
-import com.alipay.sofa.jraft.entity.PeerId;
-import java.util.function.Consumer;
 import io.raftmq.simulation.Simulation;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.raft.ReplicaView;
@@ -15,9 +13,11 @@ final class Group {
     final Tap tap;
     final GroupMonitor monitor;
     final Witness witness;
-final StrayRequests strays = new StrayRequests(this);
-    Consumer<Character> whenJoined = node -> {};
-private boolean watched = Simulation.isActive();
+    final StrayRequests strays = new StrayRequests(this);
+    /** Told of this group's moments before the cluster is. */
+    Moment.Listener moments = Moment.Listener.NONE;
+
+    private boolean watched = Simulation.isActive();
 
     Group(Cluster cluster, int number) {
         this.id = new GroupId(number, 0);
@@ -28,15 +28,12 @@ private boolean watched = Simulation.isActive();
                 id.toString(),
                 peer -> cluster.hasPower(cluster.network.node(peer)),
                 this::report,
-                this::at);
+                (moment, peer) -> at(moment, cluster.network.node(peer)));
         this.witness = new Witness(this);
     }
 
-    private void at(Moment moment, PeerId peer) {
-        char node = cluster.network.node(peer);
-        if (moment == Moment.JOINED) {
-            whenJoined.accept(node);
-        }
+    void at(Moment moment, char node) {
+        moments.at(moment, node);
         cluster.at(moment, node);
     }
 

@@ -40,7 +40,7 @@ final class GroupMonitor {
         final ReplicaView view;
         long checkedIndex;
         long markIndex;
-long flushCount;
+        long flushCount;
         boolean joined;
         LogId lastLogged = new LogId();
         LogId membershipId = new LogId(-1, 0);
@@ -117,7 +117,9 @@ long flushCount;
         boolean elected = replica.leads() && checkLeader(replica);
         boolean trimmed = run.markIndex > 0 && replica.mark().getIndex() > run.markIndex;
         boolean joined = !run.joined && replica.joinPoint() != null;
-        if (((replica.mark().getIndex() != run.markIndex || replica.flushCount() != run.flushCount) && !replica.isMarkFlushed()) || (joined && !replica.isJoinPointFlushed())) {
+        if (((replica.mark().getIndex() != run.markIndex || replica.flushCount() != run.flushCount)
+                        && !replica.isMarkFlushed())
+                || (joined && !replica.isJoinPointFlushed())) {
             report.accept(Invariant.DURABLE, "it acts on a mark or a join point that is not flushed: " + replica);
         }
         run.flushCount = replica.flushCount();

@@ -1,8 +1,7 @@
 package io.raftmq.store.raft.sim;
 
-import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
-import java.util.function.Predicate;
 import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.util.Describer;
 import io.raftmq.store.DamagedEntryException;
 import io.raftmq.store.EntryGoneException;
@@ -31,6 +30,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -293,9 +293,9 @@ final class History {
         cluster.coverage.count(Event.TRIM);
         running().forEach(each -> each.raft().trim(firstKept));
         leader().ifPresent(leader -> await(PATIENCE_MILLIS, () -> leader.raft().firstIndex() >= firstKept));
-}
+    }
 
-/** Asks the leader once to hand over, without waiting. */
+    /** Asks the leader once to hand over, without waiting. */
     void transferLeadership(char node) {
         note("transfer leadership to " + node);
         leader().ifPresent(leader -> {

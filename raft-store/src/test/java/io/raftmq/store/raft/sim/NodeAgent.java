@@ -66,7 +66,10 @@ final class NodeAgent {
         try {
             cluster.open(boot);
             if (!boot.crashed && !boot.log().damaged().isEmpty()) {
-                cluster.fail(name + " has taken a torn write for corruption: " + boot.log().damaged(), null);
+                cluster.fail(
+                        name + " has taken a torn write for corruption: "
+                                + boot.log().damaged(),
+                        null);
             }
             Set<GroupId> stored = new HashSet<>(boot.store().localGroups());
             while (!boot.crashed && !stopping) {
@@ -79,7 +82,7 @@ final class NodeAgent {
                     }
                 }
                 boot.appendWithoutFsync(random.nextInt(3) == 0 ? 3 : 0);
-Thread.sleep(20 + random.nextInt(80));
+                Thread.sleep(20 + random.nextInt(80));
             }
         } catch (InterruptedException | RuntimeException e) {
             if (!boot.crashed) {

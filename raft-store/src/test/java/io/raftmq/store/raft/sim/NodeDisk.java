@@ -81,7 +81,9 @@ final class NodeDisk implements Disk {
     /** A flush of the state has written its files, and takes a while to return. */
     void stateFlushed() {
         moments.accept(Moment.STATE_FLUSH);
-        sleep(ThreadLocalRandom.current().nextLong(2_000_000, ThreadLocalRandom.current().nextInt(4) == 0 ? 150_000_000 : 10_000_000) + extraFsyncNanos);
+        sleep(ThreadLocalRandom.current()
+                        .nextLong(2_000_000, ThreadLocalRandom.current().nextInt(4) == 0 ? 150_000_000 : 10_000_000)
+                + extraFsyncNanos);
     }
 
     private void takeTime() {

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,16 +120,16 @@ final class Placement {
         Set<PeerAddress> joining = network.addresses(newcomers);
         if (voters.equals(wanted)) {
             if (!learners.isEmpty()) {
-                begin(leader, raft.removeLearners(network.addresses(learners)));
+                begin(leader, () -> raft.removeLearners(network.addresses(learners)));
             }
         } else if (!learners.containsAll(newcomers)) {
-            begin(leader, raft.addLearners(joining));
+            begin(leader, () -> raft.addLearners(joining));
         } else if (joining.stream().allMatch(peer -> raft.isCaughtUp(peer) && raft.isReachable(peer))
                 && term == reportedTerm
                 && wanted.equals(targets)) {
             possibleVoters.add(wanted);
             group.note(leader.node + " changes the voters to " + wanted);
-            begin(leader, raft.changeVoters(network.addresses(wanted)));
+            begin(leader, () -> raft.changeVoters(network.addresses(wanted)));
         }
     }
 
@@ -147,9 +148,9 @@ final class Placement {
         group.note(leader.node + " reports the voters " + voters + " and learners " + learners + " at " + index);
     }
 
-    private void begin(Replica leader, CompletableFuture<Void> change) {
+    private void begin(Replica leader, Supplier<CompletableFuture<Void>> change) {
         changing.add(leader);
-        var unused = change.whenComplete((done, failure) -> changing.remove(leader));
+        var unused = change.get().whenComplete((done, failure) -> changing.remove(leader));
     }
 
     @Override

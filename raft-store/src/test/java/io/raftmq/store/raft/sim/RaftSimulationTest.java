@@ -50,10 +50,12 @@ final class RaftSimulationTest {
         assumeTrue(Simulation.isActive());
         boolean silent = Long.getLong("chaos.seed", 1) % 2 == 0;
 
-        assertThat(Sweep.run(Topology.nodes("A"), silent) + Sweep.run(Topology.nodes("AB"), silent)).isEqualTo(171);
+        assertThat(Sweep.run(Topology.nodes("A"), silent) + Sweep.run(Topology.nodes("AB"), silent))
+                .isEqualTo(171);
     }
 
-    @ParameterizedTest @EnumSource
+    @ParameterizedTest
+    @EnumSource
     void directedHistory(Schedule schedule) {
         assertThatCode(() -> schedule.run(BOUND_MILLIS)).doesNotThrowAnyException();
     }

@@ -62,7 +62,7 @@ final class RandomHistory {
 
     private void injectFaults() {
         cluster.moments = faults;
-        int faultOneIn = 30 << random.nextInt(3);
+        int faultOneIn = 20 << random.nextInt(3);
         while (cluster.trace.millis() < FAULTS_MILLIS) {
             if (placements.size() <= FIRST_GROUPS + LATER_GROUPS * cluster.trace.millis() / FAULTS_MILLIS) {
                 placements.add(workload.newGroup(powerCuts || random.nextBoolean()));
@@ -85,7 +85,7 @@ final class RandomHistory {
         placements.forEach(placement -> {
             placement.group.tap.heal();
             placement.group.tap.losesHandovers = false;
-placement.group.whenJoined = node -> {};
+            placement.group.moments = Moment.Listener.NONE;
         });
         agents.forEach(agent -> agent.downUntilMillis = 0);
         NodeAgent absent = agents.get(random.nextInt(agents.size()));

@@ -235,6 +235,7 @@ final class Replica implements GroupListener {
                     .map(other -> other.replicas.get(group.id))
                     .filter(other -> other != null && other.leaderTerm > 0 && !other.boot.isFrozen())
                     .forEach(other -> other.reads.barrier());
+            group.at(Moment.FIRST_COMMIT, node);
         }
         leaderships++;
         leaderTerm = term;
@@ -263,7 +264,7 @@ final class Replica implements GroupListener {
     @Override
     public void beforeStateReplaced() {
         if (counts()) {
-            group.cluster.at(Moment.INSTALL_BEGINS, node);
+            group.at(Moment.INSTALL_BEGINS, node);
         }
     }
 
@@ -274,7 +275,7 @@ final class Replica implements GroupListener {
             group.cluster.coverage.count(Event.SNAPSHOT_INSTALL);
             checkState();
             events.installedSnapshot();
-            group.cluster.at(Moment.STATE_REPLACED, node);
+            group.at(Moment.STATE_REPLACED, node);
         }
         events.changed();
     }

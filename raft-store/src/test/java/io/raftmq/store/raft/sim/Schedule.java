@@ -1,8 +1,9 @@
 package io.raftmq.store.raft.sim;
 
-import io.raftmq.simulation.Simulation;
 import static io.raftmq.store.raft.sim.Topology.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.simulation.Simulation;
 
 /**
  * Directed histories, judged by the same invariants as the random ones. Each begins with a group on A, B
@@ -189,11 +190,14 @@ enum Schedule {
             while (history.learners().isEmpty()) {
                 history.addLearner('D');
             }
-            history.within(Simulation.isActive() ? 5_000 : GENEROUS_MILLIS, () -> history.awaitApplied('D', history.ledger.lastIndex()));
+            history.within(
+                    Simulation.isActive() ? 5_000 : GENEROUS_MILLIS,
+                    () -> history.awaitApplied('D', history.ledger.lastIndex()));
         }
     },
 
-    MAJORITY_FORGETS { @Override
+    MAJORITY_FORGETS {
+        @Override
         void play(Cluster cluster, History history) {
             while (cluster.coverage.of(Coverage.Event.MAJORITY_FORGETS) == 0) {
                 history.majorityForgets(20);

@@ -1,17 +1,21 @@
 package io.raftmq.store.raft.sim;
 
+import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.raftmq.store.raft.ReplicaView;
 import io.raftmq.store.raft.sim.Coverage.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StrayRequests {
     private static final int KEPT = 200;
+    private static final int MAX_BYTES = 4_096;
     /** No replica has it, so a vote for it elects nobody. */
     private static final int UNUSED_INCARNATION = 9;
 
@@ -35,10 +40,11 @@ final class StrayRequests {
 
     /** Keeps a sample of the common requests, and all of the rarer kinds. */
     void keep(char from, char to, Message request) {
-        boolean common = request instanceof AppendEntriesRequest
+        boolean common = (request instanceof AppendEntriesRequest append
+                        && append.getEntriesList().stream().allMatch(entry -> entry.getPeersCount() == 0))
                 || request instanceof ReadIndexRequest
                 || (request instanceof RequestVoteRequest vote && vote.getPreVote());
-        if ((common && sampling.nextInt(8) > 0) || request.getSerializedSize() > 4_096) {
+        if ((common && sampling.nextInt(8) > 0) || request.getSerializedSize() > MAX_BYTES) {
             return;
         }
         if (kept.size() == KEPT) {
@@ -49,7 +55,8 @@ final class StrayRequests {
 
     /** Delivers an earlier request again: to {@code node}, or with null to any. */
     void replay(Random random, @Nullable Character node) {
-        List<Sent> some = kept.stream().filter(each -> node == null || each.to() == node).toList();
+        List<Sent> some =
+                kept.stream().filter(each -> node == null || each.to() == node).toList();
         if (!some.isEmpty()) {
             // The latest requests can still be current.
             int age = random.nextInt(random.nextBoolean() ? Math.min(4, some.size()) : some.size());
@@ -57,18 +64,105 @@ final class StrayRequests {
         }
     }
 
+    /** The last appends of earlier terms reach the replica, as if their leaders had sent them there too. */
+    void replayFormerLeaders(Random random, char node) {
+        long term = group.monitor.leaderTerm();
+        List<Sent> former = kept.stream()
+                .filter(each -> each.from() != node
+                        && each.request() instanceof AppendEntriesRequest append
+                        && append.getTerm() < term)
+                .toList();
+        for (int i = 0; i < Math.min(2, former.size()); i++) {
+            Sent sent = former.get(former.size() - 1 - random.nextInt(Math.min(5, former.size())));
+            deliver(new Sent(
+                    sent.from(),
+                    node,
+                    ((AppendEntriesRequest) sent.request())
+                            .toBuilder().setPeerId(peer(node).toString()).build()));
+        }
+    }
+
+    /** The leader sends its log from an earlier index, as after lost acknowledgements. May wait. */
+    void resend(Random random, char from, char to) {
+        ReplicaView leader = group.monitor.view(peer(from));
+        ReplicaView follower = group.monitor.view(peer(to));
+        if (leader == null || follower == null || from == to || !leader.leads()) {
+            return;
+        }
+        long term = leader.term();
+        long near = random.nextBoolean()
+                ? follower.mark().getIndex()
+                : follower.last().getIndex();
+        long previous = Math.max(leader.mark().getIndex(), near - random.nextInt(4));
+        AppendEntriesRequest.Builder append = AppendEntriesRequest.newBuilder()
+                .setGroupId(group.id.toString())
+                .setServerId(peer(from).toString())
+                .setPeerId(peer(to).toString())
+                .setTerm(term)
+                .setPrevLogIndex(previous)
+                .setPrevLogTerm(leader.termAt(previous))
+                .setCommittedIndex(leader.commitIndex())
+                .setData(ByteString.EMPTY);
+        for (int i = 1 + random.nextInt(60); i > 0 && append.getData().size() < MAX_BYTES; i--) {
+            LogEntry entry = leader.entry(previous + 1 + append.getEntriesCount());
+            if (entry != null) {
+                add(append, entry);
+            }
+        }
+        if (append.getEntriesCount() > 0 && leader.leads() && leader.term() == term && group.check(from) != null) {
+            deliver(new Sent(from, to, append.build()));
+        }
+    }
+
+    private static void add(AppendEntriesRequest.Builder append, LogEntry entry) {
+        ByteString data = entry.getData() == null
+                ? ByteString.EMPTY
+                : ByteString.copyFrom(entry.getData().duplicate());
+        append.setData(append.getData().concat(data))
+                .addEntries(EntryMeta.newBuilder()
+                        .setTerm(entry.getId().getTerm())
+                        .setType(entry.getType())
+                        .setDataLen(data.size())
+                        .addAllPeers(names(entry.getPeers()))
+                        .addAllOldPeers(names(entry.getOldPeers()))
+                        .addAllLearners(names(entry.getLearners()))
+                        .addAllOldLearners(names(entry.getOldLearners())));
+    }
+
+    private static List<String> names(@Nullable List<PeerId> peers) {
+        return peers == null ? List.of() : peers.stream().map(PeerId::toString).toList();
+    }
+
     /** As if the replica's election timeout had expired, and a quorum had agreed to an election. */
     void startElection(char node) {
         ReplicaView replica = group.monitor.view(peer(node));
         if (replica != null) {
             group.note(node + " is made to stand for election");
-            deliver(new Sent(node, node, TimeoutNowRequest.newBuilder()
-                    .setGroupId(group.id.toString())
-                    .setServerId(peer(node).toString())
-                    .setPeerId(peer(node).toString())
-                    .setTerm(replica.term())
-                    .build()));
+            timeoutNow(node, replica.term());
         }
+    }
+
+    /** The replica learns of the latest term without hearing its leader, and then stands for election. */
+    void learnTermAndStand(char node) {
+        timeoutNow(node, group.monitor.leaderTerm());
+        group.cluster.network.later(() -> {
+            LockSupport.parkNanos(5_000_000);
+            if (group.isWatched()) {
+                startElection(node);
+            }
+        });
+    }
+
+    private void timeoutNow(char node, long term) {
+        deliver(new Sent(
+                node,
+                node,
+                TimeoutNowRequest.newBuilder()
+                        .setGroupId(group.id.toString())
+                        .setServerId(peer(node).toString())
+                        .setPeerId(peer(node).toString())
+                        .setTerm(term)
+                        .build()));
     }
 
     /** A candidate whose log is a prefix of the committed one asks in the replica's term or the next. */
@@ -79,20 +173,27 @@ final class StrayRequests {
         }
         Commits commits = group.monitor.commits;
         LogId joinPoint = replica.joinPoint();
-        long near = joinPoint != null && joinPoint.getIndex() > replica.last().getIndex() ? joinPoint.getIndex() : replica.last().getIndex();
-        long index = Math.max(0, Math.min(commits.index(), random.nextBoolean() ? near - random.nextInt(3) : random.nextLong(near + 1)));
+        long near = joinPoint != null && joinPoint.getIndex() > replica.last().getIndex()
+                ? joinPoint.getIndex()
+                : replica.last().getIndex();
+        long index = Math.max(
+                0,
+                Math.min(commits.index(), random.nextBoolean() ? near - random.nextInt(3) : random.nextLong(near + 1)));
         long term = Math.max(1, Math.max(replica.term(), group.monitor.leaderTerm()) + random.nextInt(2));
         PeerId candidate = new PeerId(peer(node).getEndpoint(), UNUSED_INCARNATION);
         group.note(node + " is asked for its vote in term " + term + " by a stranger with entry " + index);
-        deliver(new Sent(node, node, RequestVoteRequest.newBuilder()
-                .setGroupId(group.id.toString())
-                .setServerId(candidate.toString())
-                .setPeerId(peer(node).toString())
-                .setPreVote(false)
-                .setTerm(term)
-                .setLastLogIndex(index)
-                .setLastLogTerm(commits.term(index))
-                .build()));
+        deliver(new Sent(
+                node,
+                node,
+                RequestVoteRequest.newBuilder()
+                        .setGroupId(group.id.toString())
+                        .setServerId(candidate.toString())
+                        .setPeerId(peer(node).toString())
+                        .setPreVote(false)
+                        .setTerm(term)
+                        .setLastLogIndex(index)
+                        .setLastLogTerm(commits.term(index))
+                        .build()));
     }
 
     private void deliver(Sent sent) {

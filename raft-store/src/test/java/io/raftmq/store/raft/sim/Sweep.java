@@ -84,7 +84,10 @@ final class Sweep {
             }
             // Four roles against one need the side of one node. All other splits fit two nodes against three.
             if (side.size() == (Math.max(near.size(), far.size()) == 4 ? 1 : 2)) {
-                Map<Character, Character> nodeOf = near.size() <= side.size() && far.size() <= Topology.NODES.size() - side.size() ? place(near, far, side) : place(far, near, side);
+                Map<Character, Character> nodeOf =
+                        near.size() <= side.size() && far.size() <= Topology.NODES.size() - side.size()
+                                ? place(near, far, side)
+                                : place(far, near, side);
                 for (Step step : Step.values()) {
                     if (step != Step.LEARNERS_REMOVED || hasNewcomers) {
                         History history = new History(cluster, BOUND_MILLIS);
@@ -96,9 +99,11 @@ final class Sweep {
         }
     }
 
-    private static Map<Character, Character> place(List<Character> inside, List<Character> outside, Set<Character> side) {
+    private static Map<Character, Character> place(
+            List<Character> inside, List<Character> outside, Set<Character> side) {
         List<Character> in = List.copyOf(side);
-        List<Character> out = Topology.NODES.stream().filter(node -> !side.contains(node)).toList();
+        List<Character> out =
+                Topology.NODES.stream().filter(node -> !side.contains(node)).toList();
         Map<Character, Character> nodeOf = new HashMap<>();
         inside.forEach(role -> nodeOf.put(role, in.get(inside.indexOf(role))));
         outside.forEach(role -> nodeOf.put(role, out.get(outside.indexOf(role))));
@@ -123,7 +128,8 @@ final class Sweep {
         Case each = cases.get(history);
         Set<String> peers = (each.step() == Step.LEARNERS_REMOVED ? each.before() : each.after())
                 .stream().map(node -> cluster.network.peer(node).toString()).collect(Collectors.toSet());
-        Predicate<EntryMeta> entry = meta -> Set.copyOf(meta.getPeersList()).equals(peers) && (meta.getOldPeersCount() > 0) == (each.step() == Step.JOINT);
+        Predicate<EntryMeta> entry = meta -> Set.copyOf(meta.getPeersList()).equals(peers)
+                && (meta.getOldPeersCount() > 0) == (each.step() == Step.JOINT);
         history.changeVotersUntil(each.after(), entry);
     }
 
@@ -138,7 +144,10 @@ final class Sweep {
         for (History history : histories) {
             for (char node : Topology.NODES) {
                 ReplicaView replica = history.group.check(node);
-                if (replica != null && replica.leads() && !Voters.of(replica.configuration()).areQuorum(voter -> cluster.topology().connects(node, cluster.network.node(voter)))) {
+                if (replica != null
+                        && replica.leads()
+                        && !Voters.of(replica.configuration())
+                                .areQuorum(voter -> cluster.topology().connects(node, cluster.network.node(voter)))) {
                     history.group.report(Invariant.STEPS_DOWN, replica.toString());
                 }
             }

@@ -36,9 +36,9 @@ final class Tap {
     volatile boolean losesHandovers;
 
     /** Whether each request to install a snapshot is delivered twice. */
-volatile boolean repeatsInstalls;
+    volatile boolean repeatsInstalls;
 
-/** All replicas are stalled just before the next entry that passes this test. */
+    /** All replicas are stalled just before the next entry that passes this test. */
     volatile @Nullable Predicate<EntryMeta> stallsBefore;
 
     private final Ledger ledger;
@@ -70,7 +70,7 @@ volatile boolean repeatsInstalls;
     void heal() {
         stalled().forEach(this::unstall);
         unheard.clear();
-apart = Set.of();
+        apart = Set.of();
     }
 
     Set<Character> stalled() {
@@ -90,8 +90,11 @@ apart = Set.of();
     /** The request itself if it passes. Otherwise its sender is refused, and the receiver gets the part that is returned, if any. */
     @Nullable
     Message admitted(char from, char to, Message request) {
- if (apart.contains(from) != apart.contains(to)) { return null; }
- if (request instanceof AppendEntriesRequest append) { stallIfAwaited(append);
+        if (apart.contains(from) != apart.contains(to)) {
+            return null;
+        }
+        if (request instanceof AppendEntriesRequest append) {
+            stallIfAwaited(append);
             long last = append.getEntriesCount() == 0 ? 0 : append.getPrevLogIndex() + append.getEntriesCount();
             long limit = limit(from, to, append.getTerm(), last);
             return last <= limit ? request : append.getPrevLogIndex() < limit ? upTo(limit, append) : null;

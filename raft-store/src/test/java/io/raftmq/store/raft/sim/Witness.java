@@ -17,11 +17,9 @@ import io.raftmq.store.commitlog.api.Vote;
 import io.raftmq.store.raft.ReplicaView;
 import io.raftmq.store.raft.sim.Coverage.Event;
 import io.raftmq.store.raft.sim.Topology.Way;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * durable if the peer relies on it.  Virtual time only.
  */
 final class Witness {
-    
 
     /** A request, and what held when it was delivered. */
     static final class Exchange {
@@ -58,8 +55,6 @@ final class Witness {
 
     /** What held when a replica was asked to confirm that it leads. */
     record Claim(long nanos, long committed, long leaderTerm) {}
-
-    
 
     private final Group group;
     private final Commits commits;
@@ -90,7 +85,7 @@ final class Witness {
         } else if (request instanceof RequestVoteRequest vote && !vote.getPreVote()) {
             voteAsked(from, sender, vote);
         } else if (request instanceof TimeoutNowRequest) {
-            group.cluster.at(Moment.HANDOVER, from);
+            group.at(Moment.HANDOVER, from);
         }
         group.strays.keep(from, to, request);
         return exchange;
@@ -118,7 +113,7 @@ final class Witness {
         }
         for (EntryMeta entry : append.getEntriesList()) {
             if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION && entry.getTerm() == append.getTerm()) {
-                group.cluster.at(
+                group.at(
                         entry.getOldPeersCount() > 0 ? Moment.JOINT_CONFIGURATION_SENT : Moment.CONFIGURATION_SENT,
                         from);
             }
@@ -149,7 +144,7 @@ final class Witness {
                     "it claims a log up to " + lastOf(vote),
                     candidate);
         }
-        group.cluster.at(Moment.VOTE_ASKED, from);
+        group.at(Moment.VOTE_ASKED, from);
     }
 
     /** The request is about to reach its receiver. */
@@ -166,10 +161,11 @@ final class Witness {
                 : receiver.mark().copy();
         if (exchange.request instanceof ReadIndexRequest) {
             exchange.claim = claim();
-            group.cluster.at(Moment.READ_INDEX_ASKED, exchange.to);
+            group.at(Moment.READ_INDEX_ASKED, exchange.to);
         } else if (exchange.request instanceof AppendEntriesRequest append && truncates(receiver, append)) {
             group.cluster.coverage.count(Event.TRUNCATION);
-            group.cluster.at(Moment.TRUNCATION, exchange.to);
+            boolean ofConfiguration = receiver.configuration().getId().getIndex() > append.getPrevLogIndex() + 1;
+            group.at(ofConfiguration ? Moment.CONFIGURATION_TRUNCATED : Moment.TRUNCATION, exchange.to);
         }
     }
 
@@ -258,7 +254,7 @@ final class Witness {
                 "it acknowledges " + last,
                 follower);
         if (count > 0) {
-            group.cluster.at(Moment.ENTRIES_ACKNOWLEDGED, exchange.to);
+            group.at(Moment.ENTRIES_ACKNOWLEDGED, exchange.to);
         }
     }
 
@@ -294,7 +290,7 @@ final class Witness {
                 Invariant.JOINING,
                 "it votes for a log that ends at " + lastOf(request),
                 voter);
-        group.cluster.at(Moment.VOTE_GRANTED, exchange.to);
+        group.at(Moment.VOTE_GRANTED, exchange.to);
     }
 
     /** The response is about to reach the sender of the request. */

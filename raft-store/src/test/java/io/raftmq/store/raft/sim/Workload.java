@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 
 /** The random steps of clients and operators on one group, and the faults that hit only that group. No step waits for its effect. */
 final class Workload {
@@ -20,15 +21,15 @@ final class Workload {
     private final Random random;
     /** How many more bursts that exceed the log cache this history can afford. */
     private int bursts;
-/** For 200 other steps. */
-private final int deposals;
+    /** For 200 other steps. */
+    private final int deposals;
 
     Workload(Cluster cluster, List<NodeAgent> agents, Random random) {
         this.cluster = cluster;
         this.agents = agents;
         this.random = random;
         this.deposals = 2 << random.nextInt(3);
-this.bursts = random.nextInt(3) == 0 ? 2 : 0;
+        this.bursts = random.nextInt(3) == 0 ? 2 : 0;
     }
 
     Placement newGroup(boolean syncs) {
@@ -36,12 +37,38 @@ this.bursts = random.nextInt(3) == 0 ? 2 : 0;
         Character firstLeader =
                 random.nextBoolean() ? null : any(List.copyOf(voters)).orElseThrow();
         Group group = cluster.newGroup();
-        group.whenJoined = node -> {
+        Placement placement =
+                new Placement(group, voters, firstLeader, syncs, random.nextInt(5) > 0, random.nextInt(3) == 0);
+        group.moments = (moment, node) -> provoke(placement, moment, node);
+        return placement;
+    }
+
+    /** Must not wait for anything. */
+    private void provoke(Placement placement, Moment moment, char node) {
+        Group group = placement.group;
+        if (moment == Moment.INSTALL_BEGINS
+                || moment == Moment.TRUNCATION
+                || moment == Moment.CONFIGURATION_TRUNCATED) {
+            // Other work meets the log or the state while it is being replaced.
+            placement.replicas().stream()
+                    .filter(each -> each.node == node && !each.boot.isFrozen())
+                    .forEach(replica -> {
+                        replica.raft().trim(Math.min(placement.firstKept, replica.applied() + 1));
+                        replica.reads.catchUp();
+                    });
+        } else if (moment == Moment.JOINED) {
             // A replica that has yet to copy the log is the easiest to mislead.
             group.strays.replay(random, node);
             group.strays.askForVote(random, node);
-        };
-        return new Placement(group, voters, firstLeader, syncs, random.nextInt(5) > 0, random.nextInt(3) == 0);
+        } else if (moment == Moment.FIRST_COMMIT) {
+            group.strays.replayFormerLeaders(random, node);
+        } else if (moment == Moment.ELECTED && !group.tap.apart.isEmpty() && random.nextInt(3) == 0) {
+            // The leader before may return, and commit its old entries in place of the new leader's.
+            Character former = any(List.copyOf(group.tap.apart)).orElseThrow();
+            group.note("only this group is split at the new leader " + node);
+            group.tap.apart = Set.of(node);
+            group.strays.learnTermAndStand(former);
+        }
     }
 
     void step(Placement placement) {
@@ -54,8 +81,10 @@ this.bursts = random.nextInt(3) == 0 ? 2 : 0;
             leader.ifPresent(each -> each.reads.barrier());
         } else if (choice < 115) {
             replica.ifPresent(each -> each.reads.catchUp());
-        } else if (choice < 140) {
+        } else if (choice < 130) {
             replica.ifPresent(each -> read(placement, each));
+        } else if (choice < 143) {
+            leader.ifPresent(each -> resend(each, anyNode()));
         } else if (choice < 155) {
             placement.group.strays.replay(random, null);
         } else if (choice < 166) {
@@ -90,14 +119,14 @@ this.bursts = random.nextInt(3) == 0 ? 2 : 0;
         if (random.nextBoolean()) {
             placement.targets = someNodes();
             group.note("targets " + placement.targets);
-            agents.get(leader.node - 'A').submit(boot -> {
-                if (leader.runs()) {
-                    placement.move(leader);
-                    boot.store().flushSoon();
-                }
+            leader.boot.call(() -> {
+                placement.move(leader);
+                return leader;
             });
+            agents.get(leader.node - 'A').submit(boot -> boot.store().flushSoon());
         }
-        any(placement.voters().stream().filter(node -> !side.contains(node)).toList()).ifPresent(group.strays::startElection);
+        any(placement.voters().stream().filter(node -> !side.contains(node)).toList())
+                .ifPresent(group.strays::startElection);
     }
 
     private void send(Replica leader) {
@@ -109,6 +138,16 @@ this.bursts = random.nextInt(3) == 0 ? 2 : 0;
             long term = random.nextInt(30) == 0 ? leader.leaderTerm - 1 : leader.leaderTerm;
             leader.propose(term, 1 + random.nextInt(3), random.nextInt(100) == 0 ? 20_000 : Replica.SMALL_BYTES);
         }
+    }
+
+    private void resend(Replica leader, char to) {
+        agents.get(leader.node - 'A').submit(boot -> {
+            if (leader.runs()) {
+                leader.propose(leader.leaderTerm, 1, Replica.SMALL_BYTES);
+                LockSupport.parkNanos(100_000); // until the leader's log has it
+                leader.group.strays.resend(random, leader.node, to);
+            }
+        });
     }
 
     private void read(Placement placement, Replica replica) {
