@@ -1,5 +1,8 @@
 package io.raftmq.store.raft;
 
+import org.slf4j.LoggerFactory;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Executor;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.raftmq.store.GroupId;
@@ -24,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class JraftPools {
     private static final int THREADS = Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
-    private static final ThreadPoolExecutor CLOSURES = pool();
+    private static final ThreadLocal<@Nullable List<Runnable>> COLLECTED = new ThreadLocal<>();
+private static final ThreadPoolExecutor CLOSURES = pool();
     /** The stores of this process that have, or had, a replica of each group and have not erased it. */
     private static final Map<GroupId, List<PeerAddress>> REGISTERED = new HashMap<>();
     /** JRaft's static maps by group name, from which it never removes anything. */
@@ -68,6 +72,33 @@ final class JraftPools {
         }
     }
 
+    /**
+     * Runs {@code action}, and then the closures that it has asked for, in order, on {@code blocking}. A node's shutdown asks for one that
+     * waits for the node's end, and that end may need another closure, as during a trim. A few such nodes would block this pool for good.
+     */
+    static void withClosuresOn(Executor blocking, Runnable action) {
+        List<Runnable> collected = new ArrayList<>();
+        COLLECTED.set(collected);
+        try {
+            action.run();
+        } finally {
+            COLLECTED.remove();
+            try {
+                blocking.execute(() -> collected.forEach(JraftPools::runAlone));
+            } catch (RejectedExecutionException closed) {
+                collected.forEach(JraftPools::runAlone);
+            }
+        }
+    }
+
+    private static void runAlone(Runnable closure) {
+        try {
+            closure.run();
+        } catch (RuntimeException e) {
+            LoggerFactory.getLogger(JraftPools.class).error("a closure of a stopping replica failed", e);
+        }
+    }
+
     static ExecutorService closures() {
         return CLOSURES;
     }
@@ -82,7 +113,10 @@ final class JraftPools {
                 }) {
                     @Override
                     public void execute(Runnable task) {
-                        if (!StepExecutor.runsNext(task)) {
+                        List<Runnable> collected = COLLECTED.get();
+                if (collected != null) {
+                    collected.add(task);
+                } else if (!StepExecutor.runsNext(task)) {
                             super.execute(task);
                         }
                     }

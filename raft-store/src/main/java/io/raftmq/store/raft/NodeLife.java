@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import java.util.concurrent.Executor;
 import com.alipay.sofa.jraft.Node;
 import io.raftmq.store.transport.RaftNodeOptions;
 
@@ -7,10 +8,12 @@ import io.raftmq.store.transport.RaftNodeOptions;
 final class NodeLife {
     private final Node node;
     private final RaftNodeOptions options;
-    private boolean begun;
+    private final Executor blocking;
+private boolean begun;
     private volatile boolean running;
 
-    NodeLife(Node node, RaftNodeOptions options) {
+    NodeLife(Node node, RaftNodeOptions options, Executor blocking) {
+this.blocking = blocking;
         this.node = node;
         this.options = options;
     }
@@ -40,7 +43,7 @@ final class NodeLife {
         }
         begun = false;
         options.stopping(node);
-        node.shutdown();
+        JraftPools.withClosuresOn(blocking, node::shutdown);
         try {
             node.join();
         } catch (InterruptedException e) {

@@ -190,7 +190,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
         if (options.firstLeader() != null && log.lastIndex() == 0) {
             nodeOptions.firstLeader(Peers.toJraft(options.firstLeader()));
         }
-        this.life = new NodeLife(node, nodeOptions);
+        this.life = new NodeLife(node, nodeOptions, host.pool());
         ProposalBudget budget = new ProposalBudget(host.options().groups().unappliedBytes());
         this.proposals = new Proposals(options.id(), node, leadership, budget, host.counters());
         this.barriers = new ReadBarriers(

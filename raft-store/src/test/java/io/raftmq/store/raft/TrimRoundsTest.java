@@ -1,5 +1,7 @@
 package io.raftmq.store.raft;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.GroupId;
@@ -62,7 +64,31 @@ class TrimRoundsTest {
     }
 
     @Test
-    void anErasedGroupLeavesNoMarkAndNothingInJraft() {
+    void manyReplicasStopInTheMiddleOfATrim() {
+        List<GroupId> ids = IntStream.range(0, 40).mapToObj(n -> new GroupId(74, n)).toList();
+        Cluster cluster = new Cluster(directory, 1);
+        StoreNode node = cluster.nodes.get(0);
+        ids.forEach(cluster::start);
+        ids.forEach(id -> fill(cluster, id));
+        Phaser together = new Phaser(ids.size());
+        List<CompletableFuture<Void>> stops = ids.stream()
+                .map(id -> CompletableFuture.runAsync(
+                        () -> {
+                            RunningGroup group = (RunningGroup) node.group(id);
+                            together.arriveAndAwaitAdvance();
+                            Objects.requireNonNull(group.trimmer()).cut(FIRST_KEPT - 1);
+                            group.stop();
+                        },
+                        task -> new Thread(task).start()))
+                .toList();
+
+        Await.until("all have stopped", () -> stops.stream().allMatch(CompletableFuture::isDone));
+
+        stops.forEach(CompletableFuture::join);
+        cluster.close(); // it would hang after a failure
+    }
+
+    @Test void anErasedGroupLeavesNoMarkAndNothingInJraft() {
         GroupId id = new GroupId(73, 0);
         try (Cluster cluster = new Cluster(directory, 1)) {
             StoreNode node = cluster.nodes.get(0);

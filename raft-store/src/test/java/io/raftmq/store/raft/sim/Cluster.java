@@ -238,8 +238,12 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
+    /** Leaves the stores as they are, because one does not close. */
+    void abandon() {
+        nodes.clear();
+    }
+
+    @Override public void close() {
         groups.forEach(Group::stopWatching);
         StateFlushes.listen(null);
         network.close();

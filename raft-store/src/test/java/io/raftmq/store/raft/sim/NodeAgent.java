@@ -56,10 +56,12 @@ final class NodeAgent {
         stopping = true;
     }
 
-    void join() throws InterruptedException {
+    /** Returns whether the node has stopped. */
+    boolean join(long millis) throws InterruptedException {
         if (thread != null) {
-            thread.join();
+            thread.join(millis);
         }
+        return thread == null || !thread.isAlive();
     }
 
     private void run(Boot boot) {

@@ -24,7 +24,8 @@ final class RandomHistory {
     private static final long FAULTS_MILLIS = 20_000;
     private static final long COMMIT_MILLIS = 5_000;
     private static final long MOVE_MILLIS = 20_000;
-    private static final int[] FLUSH_MILLIS = {300, 2_000, 30_000, 30_000};
+    private static final long STOP_MILLIS = 60_000;
+private static final int[] FLUSH_MILLIS = {300, 2_000, 30_000, 30_000};
 
     private final Cluster cluster;
     private final Random random;
@@ -94,6 +95,9 @@ final class RandomHistory {
         Set<Character> live = new TreeSet<>(Topology.NODES);
         live.remove(absent.name);
         while (cluster.running().stream().filter(boot -> !boot.isFrozen()).count() < live.size()) {
+            if (cluster.trace.millis() > FAULTS_MILLIS + STOP_MILLIS) {
+                throw Invariant.STOPS.violated("only " + cluster.running().size() + " nodes run");
+            }
             pause(50_000_000);
         }
         Map<Placement, Long> before = lastIndexes();
@@ -161,7 +165,10 @@ final class RandomHistory {
         cluster.network.close();
         agents.forEach(NodeAgent::stop);
         for (NodeAgent agent : agents) {
-            agent.join();
+            if (!agent.join(STOP_MILLIS)) {
+                cluster.abandon();
+                throw Invariant.STOPS.violated(agent.name + " does not stop");
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftmq.store.raft.sim;
 
+import java.util.Optional;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -47,7 +48,7 @@ final class StrayRequests {
         if ((common && sampling.nextInt(8) > 0) || request.getSerializedSize() > MAX_BYTES) {
             return;
         }
-        if (kept.size() == KEPT) {
+        if (kept.size() >= KEPT) {
             kept.remove(sampling.nextInt(KEPT));
         }
         kept.add(new Sent(from, to, request));
@@ -84,16 +85,21 @@ final class StrayRequests {
 
     /** The leader sends its log from an earlier index, as after lost acknowledgements. May wait. */
     void resend(Random random, char from, char to) {
-        ReplicaView leader = group.monitor.view(peer(from));
         ReplicaView follower = group.monitor.view(peer(to));
-        if (leader == null || follower == null || from == to || !leader.leads()) {
-            return;
+        if (follower != null && from != to) {
+            long near = random.nextBoolean() ? follower.mark().getIndex() : follower.last().getIndex();
+            appendAfter(from, to, near - random.nextInt(4), 1 + random.nextInt(60)).ifPresent(this::deliver);
+        }
+    }
+
+    /** A request that the replica on {@code from} could send now, if it leads. May wait. */
+    private Optional<Sent> appendAfter(char from, char to, long index, int count) {
+        ReplicaView leader = group.monitor.view(peer(from));
+        if (leader == null || !leader.leads()) {
+            return Optional.empty();
         }
         long term = leader.term();
-        long near = random.nextBoolean()
-                ? follower.mark().getIndex()
-                : follower.last().getIndex();
-        long previous = Math.max(leader.mark().getIndex(), near - random.nextInt(4));
+        long previous = Math.max(leader.mark().getIndex(), index);
         AppendEntriesRequest.Builder append = AppendEntriesRequest.newBuilder()
                 .setGroupId(group.id.toString())
                 .setServerId(peer(from).toString())
@@ -103,15 +109,14 @@ final class StrayRequests {
                 .setPrevLogTerm(leader.termAt(previous))
                 .setCommittedIndex(leader.commitIndex())
                 .setData(ByteString.EMPTY);
-        for (int i = 1 + random.nextInt(60); i > 0 && append.getData().size() < MAX_BYTES; i--) {
+        for (int i = count; i > 0 && append.getData().size() < MAX_BYTES; i--) {
             LogEntry entry = leader.entry(previous + 1 + append.getEntriesCount());
             if (entry != null) {
                 add(append, entry);
             }
         }
-        if (append.getEntriesCount() > 0 && leader.leads() && leader.term() == term && group.check(from) != null) {
-            deliver(new Sent(from, to, append.build()));
-        }
+        boolean valid = append.getEntriesCount() > 0 && leader.leads() && leader.term() == term && group.check(from) != null;
+        return valid ? Optional.of(new Sent(from, to, append.build())) : Optional.empty();
     }
 
     private static void add(AppendEntriesRequest.Builder append, LogEntry entry) {
@@ -142,12 +147,14 @@ final class StrayRequests {
         }
     }
 
-    /** The replica learns of the latest term without hearing its leader, and then stands for election. */
-    void learnTermAndStand(char node) {
+    /** The replica learns of the new leader's term and stands for election, while that leader's first entry is delayed for long. */
+    void overtake(char node, char leader) {
         timeoutNow(node, group.monitor.leaderTerm());
         group.cluster.network.later(() -> {
             LockSupport.parkNanos(5_000_000);
-            if (group.isWatched()) {
+            ReplicaView overtaken = group.check(leader);
+            if (overtaken != null) {
+                appendAfter(leader, node, overtaken.last().getIndex() - 1, 1).ifPresent(kept::add);
                 startElection(node);
             }
         });

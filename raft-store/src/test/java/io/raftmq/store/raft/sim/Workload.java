@@ -67,7 +67,7 @@ final class Workload {
             Character former = any(List.copyOf(group.tap.apart)).orElseThrow();
             group.note("only this group is split at the new leader " + node);
             group.tap.apart = Set.of(node);
-            group.strays.learnTermAndStand(former);
+            group.strays.overtake(former, node);
         }
     }
 
