@@ -1,8 +1,5 @@
 package io.raftmq.store.raft;
 
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Executor;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import io.raftmq.store.GroupId;
@@ -12,12 +9,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Where JRaft runs closures. What a step on a group's loop asks for runs on that loop, right after it. For all else there is one
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class JraftPools {
     private static final int THREADS = Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
     private static final ThreadLocal<@Nullable List<Runnable>> COLLECTED = new ThreadLocal<>();
-private static final ThreadPoolExecutor CLOSURES = pool();
+    private static final ThreadPoolExecutor CLOSURES = pool();
     /** The stores of this process that have, or had, a replica of each group and have not erased it. */
     private static final Map<GroupId, List<PeerAddress>> REGISTERED = new HashMap<>();
     /** JRaft's static maps by group name, from which it never removes anything. */
@@ -114,9 +114,9 @@ private static final ThreadPoolExecutor CLOSURES = pool();
                     @Override
                     public void execute(Runnable task) {
                         List<Runnable> collected = COLLECTED.get();
-                if (collected != null) {
-                    collected.add(task);
-                } else if (!StepExecutor.runsNext(task)) {
+                        if (collected != null) {
+                            collected.add(task);
+                        } else if (!StepExecutor.runsNext(task)) {
                             super.execute(task);
                         }
                     }

@@ -1,19 +1,19 @@
 package io.raftmq.store.raft;
 
-import java.util.concurrent.Executor;
 import com.alipay.sofa.jraft.Node;
 import io.raftmq.store.transport.RaftNodeOptions;
+import java.util.concurrent.Executor;
 
 /** The one start and the one end of a JRaft node. */
 final class NodeLife {
     private final Node node;
     private final RaftNodeOptions options;
     private final Executor blocking;
-private boolean begun;
+    private boolean begun;
     private volatile boolean running;
 
     NodeLife(Node node, RaftNodeOptions options, Executor blocking) {
-this.blocking = blocking;
+        this.blocking = blocking;
         this.node = node;
         this.options = options;
     }

@@ -1,7 +1,5 @@
 package io.raftmq.store.raft;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Phaser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.GroupId;
@@ -12,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -65,7 +65,8 @@ class TrimRoundsTest {
 
     @Test
     void manyReplicasStopInTheMiddleOfATrim() {
-        List<GroupId> ids = IntStream.range(0, 40).mapToObj(n -> new GroupId(74, n)).toList();
+        List<GroupId> ids =
+                IntStream.range(0, 40).mapToObj(n -> new GroupId(74, n)).toList();
         Cluster cluster = new Cluster(directory, 1);
         StoreNode node = cluster.nodes.get(0);
         ids.forEach(cluster::start);
@@ -88,7 +89,8 @@ class TrimRoundsTest {
         cluster.close(); // it would hang after a failure
     }
 
-    @Test void anErasedGroupLeavesNoMarkAndNothingInJraft() {
+    @Test
+    void anErasedGroupLeavesNoMarkAndNothingInJraft() {
         GroupId id = new GroupId(73, 0);
         try (Cluster cluster = new Cluster(directory, 1)) {
             StoreNode node = cluster.nodes.get(0);

@@ -3,8 +3,8 @@ package io.raftmq.broker.monitor.stats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
-import io.raftmq.broker.fixture.TestAuthority;
 import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.TestAuthority;
 import io.raftmq.client.wire.tls.PemFile;
 import java.nio.file.Files;
 import java.nio.file.Path;

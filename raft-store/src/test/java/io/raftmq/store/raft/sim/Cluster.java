@@ -243,7 +243,8 @@ final class Cluster implements AutoCloseable {
         nodes.clear();
     }
 
-    @Override public void close() {
+    @Override
+    public void close() {
         groups.forEach(Group::stopWatching);
         StateFlushes.listen(null);
         network.close();

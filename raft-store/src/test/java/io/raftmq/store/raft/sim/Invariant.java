@@ -18,7 +18,7 @@ enum Invariant {
     STEPS_DOWN("a leader without a quorum steps down within a bound"),
     CATCHES_UP("every reachable member catches up within a bound"),
     STOPS("a node stops and starts within a bound"),
-HEALTHY_STAYS("a healthy replica is never quarantined"),
+    HEALTHY_STAYS("a healthy replica is never quarantined"),
     LAST_MAJORITY("corruption never takes the last majority away");
 
     private final String text;

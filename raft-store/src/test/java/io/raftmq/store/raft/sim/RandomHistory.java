@@ -25,7 +25,7 @@ final class RandomHistory {
     private static final long COMMIT_MILLIS = 5_000;
     private static final long MOVE_MILLIS = 20_000;
     private static final long STOP_MILLIS = 60_000;
-private static final int[] FLUSH_MILLIS = {300, 2_000, 30_000, 30_000};
+    private static final int[] FLUSH_MILLIS = {300, 2_000, 30_000, 30_000};
 
     private final Cluster cluster;
     private final Random random;

@@ -1,6 +1,5 @@
 package io.raftmq.store.raft.sim;
 
-import java.util.Optional;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -15,6 +14,7 @@ import io.raftmq.store.raft.ReplicaView;
 import io.raftmq.store.raft.sim.Coverage.Event;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -87,8 +87,11 @@ final class StrayRequests {
     void resend(Random random, char from, char to) {
         ReplicaView follower = group.monitor.view(peer(to));
         if (follower != null && from != to) {
-            long near = random.nextBoolean() ? follower.mark().getIndex() : follower.last().getIndex();
-            appendAfter(from, to, near - random.nextInt(4), 1 + random.nextInt(60)).ifPresent(this::deliver);
+            long near = random.nextBoolean()
+                    ? follower.mark().getIndex()
+                    : follower.last().getIndex();
+            appendAfter(from, to, near - random.nextInt(4), 1 + random.nextInt(60))
+                    .ifPresent(this::deliver);
         }
     }
 
@@ -115,7 +118,8 @@ final class StrayRequests {
                 add(append, entry);
             }
         }
-        boolean valid = append.getEntriesCount() > 0 && leader.leads() && leader.term() == term && group.check(from) != null;
+        boolean valid =
+                append.getEntriesCount() > 0 && leader.leads() && leader.term() == term && group.check(from) != null;
         return valid ? Optional.of(new Sent(from, to, append.build())) : Optional.empty();
     }
 
