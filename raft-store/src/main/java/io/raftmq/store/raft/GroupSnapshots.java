@@ -49,6 +49,7 @@ final class GroupSnapshots implements SnapshotStorage {
     // Guarded by markWrites:
     private boolean replacing;
     private boolean stopped;
+    private long writtenIndex;
 
     /** Where the last trim that began will leave the mark. */
     private GroupConfiguration announced = SnapshotMark.NONE.lastIncluded();
@@ -113,6 +114,7 @@ final class GroupSnapshots implements SnapshotStorage {
                 return false;
             }
             store.writeLocal(group, new SnapshotMark(lastIncludedAt(index), mark.importedUpTo())::write);
+            writtenIndex = index;
             return true;
         }
     }
@@ -121,6 +123,17 @@ final class GroupSnapshots implements SnapshotStorage {
     void stopWritingMarks() {
         synchronized (markWrites) {
             stopped = true;
+        }
+    }
+
+    /** After the stop. The replica's next start in this process would cut the log at a mark that an interrupted trim has not flushed. */
+    void flushLastMark() {
+        boolean pending;
+        synchronized (markWrites) {
+            pending = writtenIndex > mark.index();
+        }
+        if (pending) {
+            store.flushIfRoom();
         }
     }
 

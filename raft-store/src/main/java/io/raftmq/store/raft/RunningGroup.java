@@ -526,6 +526,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
             end();
             delivery.close();
             localWrites.close();
+            snapshots.flushLastMark();
             onStop.run();
         }
     }

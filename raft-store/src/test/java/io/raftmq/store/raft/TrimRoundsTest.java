@@ -1,5 +1,7 @@
 package io.raftmq.store.raft;
 
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.store.GroupId;
@@ -60,6 +62,28 @@ class TrimRoundsTest {
                 StateStore.open(new StateOptions(copy, 1 << 20, 1 << 20), (what, why) -> {}, () -> {})) {
             assertThat(SnapshotMark.read(state, id).index()).isEqualTo(FIRST_KEPT - 1);
             assertThat(state.group(id).appliedIndex()).isGreaterThanOrEqualTo(FIRST_KEPT - 1);
+        }
+    }
+
+    @Test
+    void aMarkThatAStoppedReplicaHasWrittenIsFlushedBeforeItsNextStartCutsTheLog() {
+        GroupId id = new GroupId(75, 0);
+        try (Cluster cluster = new Cluster(directory, 1)) {
+            StoreNode node = cluster.nodes.get(0);
+            cluster.start(id);
+            fill(cluster, id);
+            RunningGroup group = (RunningGroup) node.group(id);
+            Trimmer trimmer = Objects.requireNonNull(group.trimmer());
+            trimmer.trim(FIRST_KEPT);
+            // A round of trims may be faster, and then flushes the mark itself.
+            Await.until("the mark is written", () -> trimmer.prepare() > 0 || group.firstIndex() == FIRST_KEPT);
+
+            group.stop();
+            cluster.start(id);
+
+            assertThat(node.group(id).firstIndex()).isEqualTo(FIRST_KEPT);
+            Node replica = NodeManager.getInstance().get(id.toString(), Peers.toJraft(node.self));
+            assertThat(new ReplicaView(replica).isMarkFlushed()).isTrue();
         }
     }
 

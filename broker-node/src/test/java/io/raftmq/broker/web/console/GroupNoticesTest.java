@@ -16,8 +16,8 @@ class GroupNoticesTest {
     @ParameterizedTest
     @CsvSource({
         "false, 5, 2, 10, 1,",
-        "true, 0, 0, 900, 0, problem.pausedAdvice",
-        "false, 5, 90, 90, 40, problem.stuckAdvice",
+        "true, 0, 0, 900, 0, advice.pausedGroup",
+        "false, 5, 90, 90, 40, advice.stuckGroup",
         "false, 0, 0, 900, 0, problem.idleAdvice",
         "false, 5, 2, 900, 40, problem.lagAdvice"
     })

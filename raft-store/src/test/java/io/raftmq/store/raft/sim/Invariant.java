@@ -13,6 +13,7 @@ enum Invariant {
     JOINING("a replica that starts empty takes no part before its join point allows it"),
     PROPOSAL("a proposal is applied at most once, in its term, and not after a certain failure"),
     RETENTION("a committed entry stays readable until it is trimmed"),
+    ONE_INSTALL("a replica runs one install at a time"),
     STATE_HASH("equal state hash at equal index"),
     MAJORITY_COMMITS("any live majority commits within a bound"),
     STEPS_DOWN("a leader without a quorum steps down within a bound"),

@@ -180,6 +180,15 @@ final class Witness {
         if (responder == null || responder != exchange.receiver) {
             return;
         }
+        if (exchange.request instanceof InstallSnapshotRequest) {
+            // JRaft's signs of a second request that has taken over a running install.
+            String text = response.toString();
+            require(
+                    !text.contains("Interrupted by the retry") && !text.contains("curCopier"),
+                    Invariant.ONE_INSTALL,
+                    text,
+                    responder);
+        }
         if (exchange.request instanceof AppendEntriesRequest append
                 && response instanceof AppendEntriesResponse answer
                 && !answer.hasErrorResponse()) {
