@@ -32,6 +32,14 @@ final class Heartbeats {
         return true;
     }
 
+    /** Sends one whose response JRaft handles itself, so that the leader steps down if the follower has a later term. */
+    static void learnTerm(ReplicatorGroup replicators, String follower) {
+        PeerId peer = new PeerId();
+        if (peer.parse(follower)) {
+            replicators.sendHeartbeat(peer, null);
+        }
+    }
+
     /** Sends one, and tells what the voter says of the leader of {@code term}. */
     static void checkTerm(ReplicatorGroup replicators, PeerId voter, long term, Consumer<Verdict> then) {
         replicators.sendHeartbeat(voter, new RpcResponseClosureAdapter<AppendEntriesResponse>() {

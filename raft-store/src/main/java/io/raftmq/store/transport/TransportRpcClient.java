@@ -137,8 +137,8 @@ final class TransportRpcClient implements RpcClient {
             if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !givesVote(response)) {
                 refused();
             }
-            if (request instanceof InstallSnapshotRequest install && response != null && !installed(response)) {
-                showLeader(install.getPeerId()); // a new replica refuses snapshots until it has had a heartbeat
+            if (request instanceof InstallSnapshotRequest install && response != null) {
+                heartbeatIfRefused(install, response);
             }
             if (deposes(request, response)) {
                 completeLater(
@@ -275,14 +275,16 @@ final class TransportRpcClient implements RpcClient {
         return response instanceof RequestVoteResponse answer && answer.getGranted();
     }
 
-    private static boolean installed(Message response) {
-        return response instanceof InstallSnapshotResponse answer && answer.getSuccess();
-    }
-
-    private void showLeader(String follower) {
-        RaftNodeOptions node = options;
-        if (node != null) {
-            node.showLeader(follower);
+    /** A leader that offers snapshots sends nothing else, and JRaft ignores why they are refused. */
+    private void heartbeatIfRefused(InstallSnapshotRequest install, Message response) {
+        ReplicatorGroup group = replicators;
+        if (group == null || (response instanceof InstallSnapshotResponse answer && answer.getSuccess())) {
+            return;
+        }
+        if (response instanceof InstallSnapshotResponse answer && answer.getTerm() > install.getTerm()) {
+            Heartbeats.learnTerm(group, install.getPeerId());
+        } else {
+            Heartbeats.send(group, install.getPeerId()); // a new replica refuses snapshots until it has had one
         }
     }
 

@@ -122,13 +122,17 @@ final class History {
     void resume() {
         resumedIn = topology();
         tap.heal();
+        startReplicas();
+        send(1);
+        settle();
+    }
+
+    void startReplicas() {
         copies.forEach((node, copy) -> {
             if (copy.running() == null && topology().isUp(node)) {
                 start(node, null);
             }
         });
-        send(1);
-        settle();
     }
 
     /** Takes the steps with another bound. */

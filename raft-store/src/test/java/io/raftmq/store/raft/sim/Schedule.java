@@ -181,6 +181,25 @@ enum Schedule {
         }
     },
 
+    /** C needs a snapshot, and refuses it because it has a later term than the leader. */
+    LAGGING_REPLICA_HAS_A_LATER_TERM {
+        @Override
+        void play(Cluster cluster, History history) {
+            history.lead('A');
+            cluster.kill(nodes("C"));
+            long last = history.send(10);
+            history.trim(last);
+            history.deafen('C');
+            cluster.start(nodes("C"));
+            history.startReplicas();
+            history.idle(5_000); // until C is connected, and the heartbeats that follow a commit have ended
+            history.group.strays.timeoutNow('C', history.ledger.lastTerm() + 1);
+            history.idle(100);
+            history.unstall('C');
+            history.within(Simulation.isActive() ? 5_000 : GENEROUS_MILLIS, () -> history.awaitApplied('C', last));
+        }
+    },
+
     /** Each request to install a snapshot arrives a second time while the first one runs. */
     INSTALL_ARRIVES_TWICE {
         @Override

@@ -164,7 +164,8 @@ final class StrayRequests {
         });
     }
 
-    private void timeoutNow(char node, long term) {
+    /** With a later term than the replica's, this only raises its term. */
+    void timeoutNow(char node, long term) {
         deliver(new Sent(
                 node,
                 node,
