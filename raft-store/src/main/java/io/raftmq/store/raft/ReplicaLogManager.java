@@ -1,5 +1,6 @@
 package io.raftmq.store.raft;
 
+import io.raftmq.store.Membership;
 import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
@@ -51,6 +52,7 @@ final class ReplicaLogManager extends LogManagerImpl {
 
     private volatile @Nullable FSMCaller applier;
     private volatile Quorum quorum;
+    private volatile ConfigurationEntry configuration = new ConfigurationEntry();
     private volatile long appliedIndex;
     private volatile LogId appliedId = new LogId();
 
@@ -127,6 +129,15 @@ final class ReplicaLogManager extends LogManagerImpl {
         return super.init(options);
     }
 
+    /** Whether JRaft acts on other members than these. With a slow disk it can be a whole change ahead of the log storage. */
+    boolean hasOtherMembersThan(Membership members) {
+        ConfigurationEntry latest = configuration;
+        return !latest.isEmpty()
+                && !(latest.isStable()
+                        && Peers.fromJraft(latest.getConf().getPeers()).equals(members.voters())
+                        && Peers.fromJraft(latest.getConf().getLearners()).equals(members.learners()));
+    }
+
     /** Of the configuration that JRaft acts on. */
     Quorum quorum() {
         return quorum;
@@ -138,6 +149,7 @@ final class ReplicaLogManager extends LogManagerImpl {
         ConfigurationEntry effective = candidacy.effective(current, super.checkAndSetConfiguration(current), this);
         if (effective != current) {
             quorum = Quorum.of(effective);
+            configuration = effective;
         }
         if (current != null && node.getNodeState() == State.STATE_UNINITIALIZED) {
             boolean ownQuorum = effective.isStable()

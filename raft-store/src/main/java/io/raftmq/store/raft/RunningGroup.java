@@ -428,7 +428,7 @@ final class RunningGroup implements HostedGroup, GroupContext, CheckedReplica {
 
     @Override
     public boolean membershipSettled() {
-        return membership.settled();
+        return membership.settled() && !logManager.hasOtherMembersThan(membership.current());
     }
 
     @Override

@@ -202,6 +202,10 @@ public final class ReplicaView {
         return group.membership();
     }
 
+    public boolean membershipSettled() {
+        return group.membershipSettled();
+    }
+
     /** The entry from which {@link #membership} was taken; its index is below 1 if there is none. */
     public LogId membershipId() {
         Object membership = read(MEMBERSHIP, group);

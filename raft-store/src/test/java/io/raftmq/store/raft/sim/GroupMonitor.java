@@ -148,7 +148,10 @@ final class GroupMonitor {
         if (leader.storedVote().term() < leader.term()) {
             report.accept(Invariant.VOTE, "a leader has not stored its term: " + leader);
         }
-        return leads(leader.self, leader.term());
+        if (leader.membershipSettled() && !isReported(Voters.of(leader.configuration()), leader) && !leader.isChanging()) {
+            report.accept(Invariant.CONFIGURATION, "it reports " + leader.membership() + " as settled: " + leader);
+        }
+        return leader.leads() && leads(leader.self, leader.term());
     }
 
     private void noteConfigurations(Run run) {
@@ -246,17 +249,18 @@ final class GroupMonitor {
         }
         run.membershipId = id;
         Voters committed = commits.committedAt(id.getIndex());
-        boolean differs = committed != null
-                && !(committed.oldVoters().isEmpty()
-                        && committed.voters().equals(peers(replica.membership().voters()))
-                        && committed
-                                .learners()
-                                .equals(peers(replica.membership().learners())));
+        boolean differs = committed != null && !isReported(committed, replica);
         if (differs || id.getIndex() > commits.index() || commits.contradicts(id.getIndex(), id.getTerm())) {
             report.accept(
                     Invariant.CONFIGURATION,
                     "it reports " + replica.membership() + " of " + id + " as committed: " + replica);
         }
+    }
+
+    private static boolean isReported(Voters configuration, ReplicaView replica) {
+        return configuration.oldVoters().isEmpty()
+                && configuration.voters().equals(peers(replica.membership().voters()))
+                && configuration.learners().equals(peers(replica.membership().learners()));
     }
 
     static PeerId peer(PeerAddress address) {
