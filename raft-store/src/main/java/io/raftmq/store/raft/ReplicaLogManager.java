@@ -1,6 +1,5 @@
 package io.raftmq.store.raft;
 
-import io.raftmq.store.Membership;
 import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
@@ -13,6 +12,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.LogManagerOptions;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.SegmentList;
+import io.raftmq.store.Membership;
 import io.raftmq.store.transport.JraftPatches;
 import io.raftmq.store.transport.ReplicatorReads;
 import io.raftmq.store.transport.liveness.Quorum;

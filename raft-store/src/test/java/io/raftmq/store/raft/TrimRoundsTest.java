@@ -1,9 +1,9 @@
 package io.raftmq.store.raft;
 
-import com.alipay.sofa.jraft.NodeManager;
-import com.alipay.sofa.jraft.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.NodeManager;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.state.StateOptions;
 import io.raftmq.store.state.StateStore;

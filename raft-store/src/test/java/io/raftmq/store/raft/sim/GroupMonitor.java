@@ -148,7 +148,9 @@ final class GroupMonitor {
         if (leader.storedVote().term() < leader.term()) {
             report.accept(Invariant.VOTE, "a leader has not stored its term: " + leader);
         }
-        if (leader.membershipSettled() && !isReported(Voters.of(leader.configuration()), leader) && !leader.isChanging()) {
+        if (leader.membershipSettled()
+                && !isReported(Voters.of(leader.configuration()), leader)
+                && !leader.isChanging()) {
             report.accept(Invariant.CONFIGURATION, "it reports " + leader.membership() + " as settled: " + leader);
         }
         return leader.leads() && leads(leader.self, leader.term());
