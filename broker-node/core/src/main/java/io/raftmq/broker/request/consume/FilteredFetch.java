@@ -248,7 +248,7 @@ final class FilteredFetch implements Poll {
             header.addBatches(refs.get(i).toBuilder()
                     .addAllPassing(SlotRuns.of(passing.get(i).get(0, count), count)));
         }
-        if (group != null) {
+        if (group != null && (isSplit() || !isOvertaken())) {
             long end = header.getNextOffset();
             leader.filtered()
                     .add(group, request.getOffset(), end, from -> isSplit() ? end - from : countPassing(sent, from));
@@ -272,10 +272,17 @@ final class FilteredFetch implements Poll {
         return request.getFence().getClassic().getFilters().getSplit();
     }
 
-    /** A classic member's long poll is not cancelled when it gives up its queue, and can end after the next owner's fetches. */
+    /**
+     * Whether the group has fetched again since this fetch began. A classic member's long poll is not cancelled when it gives up
+     * its queue or a member with another filter joins, so others may have got what it leaves out.
+     */
+    private boolean isOvertaken() {
+        return reads.fetches(Fences.committingGroup(request)) != fetchesAtStart;
+    }
+
     private void noteForLedger(List<QueueEntry> sent, long end) {
         String group = Fences.committingGroup(request);
-        if (reads.fetches(group) != fetchesAtStart || isSplit()) {
+        if (isOvertaken() || isSplit()) {
             reads.fetchedBesideOthers(group, request.getOffset(), end, dropped(sent, end));
         } else {
             reads.fetched(group, request.getOffset(), end, dropped(sent, end));
