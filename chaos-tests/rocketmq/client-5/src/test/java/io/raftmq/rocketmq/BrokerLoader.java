@@ -63,7 +63,7 @@ final class BrokerLoader {
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
             String file = name.replace('.', '/') + ".class";
-            if (!name.startsWith("io.raftmq.store.raft.") || findResource(file) != null) {
+            if (!name.startsWith("io.raftmq.store.") || findResource(file) != null) {
                 return super.findClass(name);
             }
             try {
