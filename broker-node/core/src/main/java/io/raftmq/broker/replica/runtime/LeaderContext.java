@@ -75,7 +75,9 @@ public final class LeaderContext {
             ErrorCode.POSITION_RESET,
             ErrorCode.UNKNOWN_GROUP,
             ErrorCode.MESSAGE_GONE,
-            ErrorCode.CLAIM_LOST);
+            ErrorCode.CLAIM_LOST,
+            ErrorCode.SEQUENCE_GAP,
+            ErrorCode.UNKNOWN_PRODUCER);
 
     private record Place(long raftIndex, int position) {}
 

@@ -175,6 +175,27 @@ class PartitionRuntimeTest {
         assertThat(probe.ask(ApiKey.COMMIT_OFFSET, commit).code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE);
     }
 
+    /** A producer takes either refusal as proof that its batch is not stored, and sends it again under a new id. */
+    @Test
+    void onlyAConfirmedLeaderReportsAnUnknownProducerOrAGap() throws Exception {
+        runtime.onLeaderStart(1);
+        sendInSequence(7, 0);
+        await(() -> group.open().size() == 1);
+        group.commitAll();
+        assertThat(probe.read().as(ProduceResponse.parser()).getBaseOffset()).isZero();
+
+        sendInSequence(7, 5);
+        assertThat(probe.read().code()).isEqualTo(ErrorCode.NOT_LEADER);
+        sendInSequence(8, 5);
+        assertThat(probe.read().code()).isEqualTo(ErrorCode.NOT_LEADER);
+
+        group.barrier = CompletableFuture.completedFuture(null);
+        sendInSequence(7, 5);
+        assertThat(probe.read().code()).isEqualTo(ErrorCode.SEQUENCE_GAP);
+        sendInSequence(8, 5);
+        assertThat(probe.read().code()).isEqualTo(ErrorCode.UNKNOWN_PRODUCER);
+    }
+
     @Test
     void anIdlePartitionStoresThatALockIsOverdue() throws Exception {
         var lock = ClassicQueueRequest.newBuilder()
@@ -505,7 +526,14 @@ class PartitionRuntimeTest {
     }
 
     private void send(int number) throws Exception {
-        byte[] batch = WireProbe.batch(BatchHeader.NO_PRODUCER, 0, new byte[] {(byte) number});
+        send(number, WireProbe.batch(BatchHeader.NO_PRODUCER, 0, new byte[] {(byte) number}));
+    }
+
+    private void sendInSequence(long producer, int sequence) throws Exception {
+        send(sequence, WireProbe.batch(producer, sequence, new byte[] {(byte) sequence}));
+    }
+
+    private void send(int number, byte[] batch) throws Exception {
         probe.send(WireProbe.frame(
                 ApiKey.PRODUCE.id(), 0, number, PingRequest.getDefaultInstance().toByteArray(), batch));
     }
