@@ -2,6 +2,7 @@ package io.raftmq.store.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
@@ -101,6 +102,8 @@ class QuietGroupsTest {
                     .findFirst()
                     .orElseThrow();
             PeerId asked = leader.replica(group).node().getNodeId().getPeerId();
+            long term = JraftPatches.field(NodeImpl.class, "currTerm")
+                    .getLong(leader.replica(group).node());
             RequestVoteRequest preVote = RequestVoteRequest.newBuilder()
                     .setGroupId(group)
                     .setServerId(candidate
@@ -111,7 +114,8 @@ class QuietGroupsTest {
                             .toString())
                     .setPeerId(asked.toString())
                     .setTerm(1_000)
-                    .setLastLogTerm(999)
+                    // An entry of a later term would show the leader that it has been replaced.
+                    .setLastLogTerm(term)
                     .setLastLogIndex(1_000_000)
                     .setPreVote(true)
                     .build();

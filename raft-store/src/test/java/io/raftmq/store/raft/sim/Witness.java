@@ -132,7 +132,7 @@ final class Witness {
     }
 
     private void voteAsked(char from, @Nullable ReplicaView candidate, RequestVoteRequest vote) {
-        if (candidate != null && candidate.term() <= vote.getTerm()) {
+        if (candidate != null && !isBlank(candidate) && candidate.term() <= vote.getTerm()) {
             require(
                     candidate.storedVote().equals(new Vote(vote.getTerm(), vote.getServerId())),
                     Invariant.VOTE,
@@ -145,6 +145,11 @@ final class Witness {
                     candidate);
         }
         group.at(Moment.VOTE_ASKED, from);
+    }
+
+    /** Such a replica has never stood for election. A request that arrives in its name is its erased predecessor's. */
+    private static boolean isBlank(ReplicaView replica) {
+        return replica.term() == 0 && replica.joinPoint() == null;
     }
 
     /** The request is about to reach its receiver. */
