@@ -15,6 +15,9 @@ record Excuses(Timeline timeline, Workload workload) {
     private static final long ACK_MS = 1_000;
     /** A commit is periodic, and waits for earlier messages that fail. */
     private static final long COMMIT_MS = 4_000;
+
+    /** Until then a classic client commits only with its pulls, and so only in queues that have had a message for it. */
+    private static final long FIRST_PERIODIC_COMMIT_MS = 10_000;
     /** A classic client notices some changes only by a periodic rebalance, or by a pull's timeout. */
     private static final long CLASSIC_RECOVERY_MS = 35_000;
 
@@ -106,7 +109,7 @@ record Excuses(Timeline timeline, Workload workload) {
 
     /** The ledger has no record of a message if its leader changed before the first commit, or if a reset ended among its neighbors. */
     boolean mayBeUnknown(TrackedMessage message, long firstDelivery) {
-        long firstCommit = firstDelivery + COMMIT_MS;
+        long firstCommit = firstDelivery + (workload.plan.partitions() > 1 ? FIRST_PERIODIC_COMMIT_MS : COMMIT_MS);
         return (workload.plan.consumer().isClassic()
                         && message.sentAt < firstCommit
                         && !during(message.sentAt, firstCommit, Effect.FAULT, Effect.PLANNED)
