@@ -102,7 +102,10 @@ public final class NodeDisk implements AutoCloseable {
             }
             return proven;
         } catch (IOException e) {
-            throw new MachineException("cannot read " + witness(), e);
+            throw new MachineException(
+                    "cannot read " + witness() + " after mounting its disk again;"
+                            + " a container that started during the run may keep the old mount",
+                    e);
         }
     }
 
