@@ -150,7 +150,7 @@ public final class FailureDetector {
             if (voter.equals(self)) {
                 clocks.add(ownClockMillis);
             } else if (health != null && health.hasClock()) {
-                clocks.add(health.clockBaseMillis() + elapsedMillis);
+                clocks.add(health.clockMillis(elapsedMillis, ownClockMillis));
             }
         }
         if (clocks.isEmpty()) {

@@ -1,5 +1,7 @@
 package io.raftmq.store.transport.liveness;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * What is known of one peer. A peer is suspect when no connection with it stands, or when nothing has been heard from it
  * for too long; hearing from it clears it at once.
@@ -13,6 +15,7 @@ final class PeerHealth {
     private volatile boolean suspect;
     private boolean hasClock;
     private long clockBaseMillis;
+    private long clockErrorMillis;
     private long clockRoundTripNanos;
 
     PeerHealth(long nowNanos) {
@@ -72,6 +75,7 @@ final class PeerHealth {
         if (!hasClock || roundTripNanos <= 2 * clockRoundTripNanos) {
             hasClock = true;
             clockBaseMillis = baseMillis;
+            clockErrorMillis = TimeUnit.NANOSECONDS.toMillis(roundTripNanos / 2);
             clockRoundTripNanos = roundTripNanos;
         } else {
             // The next comparison has an easier bar, so that a route that has become slower is believed in the end.
@@ -83,9 +87,14 @@ final class PeerHealth {
         return hasClock;
     }
 
-    /** What its wall clock showed when this node's monotonic clock was at 0. */
-    long clockBaseMillis() {
-        return clockBaseMillis;
+    /**
+     * Its wall clock now, or this node's if the round trip can explain the difference.
+     *
+     * @param elapsedMillis this node's monotonic clock
+     */
+    long clockMillis(long elapsedMillis, long ownClockMillis) {
+        long estimate = clockBaseMillis + elapsedMillis;
+        return Math.abs(estimate - ownClockMillis) <= clockErrorMillis ? ownClockMillis : estimate;
     }
 
     private boolean become(boolean now) {

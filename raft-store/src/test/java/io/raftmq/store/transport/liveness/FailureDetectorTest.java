@@ -172,6 +172,21 @@ class FailureDetectorTest {
         }
     }
 
+    /** A busy peer reads its clock late in the round trip, and so seems to be ahead. Timers would fire early by that. */
+    @Test
+    void aDifferenceThatTheRoundTripCanExplainIsNone() {
+        for (NodeAddress peer : List.of(A, B)) {
+            detector.onUp(peer, 0);
+            detector.onClock(peer, 200 * MILLI, 5_000, 0);
+        }
+
+        assertThat(detector.medianClockMillis(List.of(SELF, A, B), SELF, 5_000, 0, 0))
+                .isEqualTo(5_000);
+        assertThat(detector.medianClockMillis(List.of(SELF, A, B), SELF, 4_900, 0, 0))
+                .as("a peer cannot have read its clock after the response came")
+                .isEqualTo(5_100);
+    }
+
     @Test
     void prefersAClockComparisonWithAShortRoundTripAndForgetsItInTime() {
         detector.onUp(A, 0);
