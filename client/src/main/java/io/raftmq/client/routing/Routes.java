@@ -54,6 +54,9 @@ public final class Routes {
     private final RetryPace retries = new RetryPace(System.nanoTime());
     private @Nullable CompletableFuture<?> refresh;
     private long refreshApartNanos;
+
+    /** The last node that denied leading a partition, and knew no other leader. */
+    private @Nullable Endpoint lastDenier;
     /** Topics with a request that has found no leader since the last refresh. */
     private final Set<String> awaited = ConcurrentHashMap.newKeySet();
 
@@ -352,12 +355,22 @@ public final class Routes {
         if (failure.code() == FailureCode.UNKNOWN_TOPIC) {
             refreshElsewhere(); // who told the topic's id may not have heard that it was made anew
         } else {
-            // Who does not serve may be cut off from those who know better.
-            nodes.skip(asked);
+            leaveSource(asked, failure);
             awaited.add(topic);
             refresh();
         }
         return false;
+    }
+
+    /** A node that does not serve may be cut off from those that know better, and so may one that keeps naming it as the leader. */
+    private synchronized void leaveSource(Endpoint asked, RequestException failure) {
+        boolean denies = failure.code() == FailureCode.NOT_LEADER;
+        if (denies && asked.equals(lastDenier) && !asked.equals(nodes.any()) && mayRefresh()) {
+            nodes.askAnotherAlive(nodes.any());
+        } else {
+            nodes.skip(asked);
+        }
+        lastDenier = denies ? asked : lastDenier;
     }
 
     /** Lengthens a backoff while hundreds of this client's requests wait for a leader. A retry to a new leader does not wait. */

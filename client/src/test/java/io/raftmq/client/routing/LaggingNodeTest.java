@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The node that a client asks first has not heard that a topic was deleted and made anew; or no node answers at all. */
+/** The node that a client asks first has not heard of a new leader or a recreated topic; or no node answers at all. */
 @Timeout(60)
 class LaggingNodeTest {
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
@@ -72,6 +72,17 @@ class LaggingNodeTest {
         FakeCluster.Topic next = makeAnew();
         send(3);
         assertThat(next.partition(0).bodies()).containsExactly("m0", "m1", "m2");
+    }
+
+    @Test
+    void aProducerLeavesTwoNodesThatStillBelieveInAFormerLeader() {
+        FakeCluster.Topic topic = cluster.createTopic("t", 1);
+        cluster.lead("t", 0, 3);
+        cluster.broker(1).remember("t");
+        cluster.broker(3).remember("t");
+        cluster.lead("t", 0, 2);
+        send(1);
+        assertThat(topic.partition(0).bodies()).containsExactly("m0");
     }
 
     @Test
