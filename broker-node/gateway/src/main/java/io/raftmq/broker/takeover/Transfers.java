@@ -1,5 +1,7 @@
 package io.raftmq.broker.takeover;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftmq.broker.access.DeniedOrigins;
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Request;
@@ -40,8 +42,9 @@ final class Transfers {
 
     /** Makes a copy a retry or dead letter of its original's partition. One that has no place there ends in the dead-letter topic. */
     void adopt(ConsumerGroup group, GroupId from, StoredRecord stored, boolean dead) {
-        UUID id = new UUID(from.topicUid() << Short.SIZE | from.partition(), stored.offset());
-        adopt(group, from, stored, dead, !dead && group.classic(), id);
+        // A recovery can lose a copy and keep its adoption. By its offset alone, the next copy would be a repeat.
+        String key = Copies.key(Long.toString(from.topicUid()), from, stored.offset(), stored.storeTimeMs());
+        adopt(group, from, stored, dead, !dead && group.classic(), UUID.nameUUIDFromBytes(key.getBytes(UTF_8)));
     }
 
     /**

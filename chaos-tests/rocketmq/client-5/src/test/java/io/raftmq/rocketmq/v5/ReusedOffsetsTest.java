@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
@@ -155,6 +157,52 @@ class ReusedOffsetsTest {
                 assertThat(bodies(displayed)).containsOnlyOnce("done");
             }
         }
+    }
+
+    @Test
+    void aDeadLetterIsKeptAlthoughALostCopyHadItsOffset() throws Exception {
+        assumeTrue(Broker.isRaftMq());
+        try (Broker broker = Broker.startSites("reused-copies", 3, 0);
+                Clients clients = new Clients(broker)) {
+            broker.raftmq("topic", "create", TOPIC, "--partitions", "1");
+            broker.raftmq("topic", "create", "%DEAD%billing", "--partitions", "1", "--replicas", "1");
+            Matcher leader = Pattern.compile("\"leader\": ?(\\d)")
+                    .matcher(broker.raftmq("topic", "describe", "%DEAD%billing", "--json"));
+            assertThat(leader.find()).isTrue();
+            int holder = Integer.parseInt(leader.group(1));
+            int survivor = holder % 3 + 1;
+            int third = survivor % 3 + 1;
+            broker.stop(third); // so that every quorum includes the survivor
+            DefaultMQPushConsumer consumer = quick(clients.pushConsumer("billing", TOPIC, "*"));
+            consumer.setNamesrvAddr(broker.values("namesrv").get(survivor - 1));
+            consumer.setMaxReconsumeTimes(0);
+            AtomicReference<String> failing = new AtomicReference<>("before");
+            consumer.registerMessageListener((MessageListenerConcurrently)
+                    (messages, context) -> bodies(messages).contains(failing.get())
+                            ? ConsumeConcurrentlyStatus.RECONSUME_LATER
+                            : ConsumeConcurrentlyStatus.CONSUME_SUCCESS);
+            consumer.start();
+            await("the group", () -> broker.raftmq("group", "list").contains("billing"));
+            produce(broker, TOPIC, "before");
+            await("the first dead letter", () -> deadLetters(broker) == 1);
+
+            failing.set("after");
+            broker.kill(holder);
+            broker.stop(survivor);
+            broker.recover(survivor, "--lost-nodes", holder + "," + third, "--confirm", "--allow-empty");
+            broker.restart(survivor);
+            produce(broker, TOPIC, "after");
+
+            await("the second dead letter", () -> deadLetters(broker) == 2);
+        }
+    }
+
+    private static long deadLetters(Broker broker) throws InterruptedException {
+        Thread.sleep(500); // a command costs too much to repeat without a pause
+        return broker.raftmq("dlq", "list", "billing")
+                .lines()
+                .filter(line -> line.contains(TOPIC))
+                .count();
     }
 
     /** Starts a consumer whose only thread blocks in its second message. */
