@@ -113,6 +113,9 @@ class TimerKeysTest {
             producer.sendOneway(with("cancel", CANCEL, "kept" + i), queue);
             producer.sendOneway(with("timer", "DELAY", "18", KEY, "kept" + i), queue);
         }
+        // Within a 5.x client, a synchronous send can overtake one-way sends.
+        producer.sendOneway(new Message(topic, "last".getBytes(UTF_8)), queue);
+        await("the last one-way send", () -> queued() == 1);
         for (int i = 0; i < 5; i++) {
             assertThat(producer.send(with("cancel", CANCEL, "gone" + i), queue).getQueueOffset())
                     .isZero();
