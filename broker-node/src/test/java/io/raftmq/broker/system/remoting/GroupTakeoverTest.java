@@ -25,6 +25,7 @@ import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.wire.ids.OffsetId;
+import io.raftmq.simulation.Simulation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -55,6 +57,7 @@ class GroupTakeoverTest {
     private static RaftMqClient client;
 
     private final Set<String> received = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger deliveries = new AtomicInteger();
     private String name;
     private long uid;
 
@@ -73,11 +76,15 @@ class GroupTakeoverTest {
 
     /** Five messages, of which several usually share a batch. */
     private void fill(String topic) throws Exception {
+        fill(topic, 5);
+    }
+
+    private void fill(String topic, int count) throws Exception {
         name = topic;
         uid = cluster.createTopic(topic, 1);
         cluster.awaitPreferredLeader(uid);
         try (Producer producer = client.producer()) {
-            IntStream.range(0, 5)
+            IntStream.range(0, count)
                     .mapToObj(i -> producer.sendAsync(Message.builder(topic)
                             .tag("a")
                             .body(("body-" + i).getBytes(ISO_8859_1))
@@ -163,6 +170,7 @@ class GroupTakeoverTest {
 
     private PushConsumer push(PushConsumerOptions.Builder options) {
         PushConsumer consumer = client.pushConsumer(options.build(), message -> {
+            deliveries.incrementAndGet();
             received.add(new String(message.body(), ISO_8859_1));
             return ConsumeResult.SUCCESS;
         });
@@ -232,6 +240,26 @@ class GroupTakeoverTest {
         Nodes.await(
                 "the dead letter is counted once",
                 () -> client.admin().groupLedger(name).counts().of(GroupLedger.Part.DEAD_LETTERED) == 1);
+    }
+
+    /** Each retry moves the consumer back, and it then repeats what it has not committed. */
+    @Test
+    void aQueueBoundConsumerIsNotMovedBackForEachRetryOfASeries() throws Exception {
+        int retries = 30;
+        fill("series", retries + 1);
+        try (ClassicMember member = classic()) {
+            for (int offset = 0; offset < retries; offset++) {
+                sendBack(member, offset, 2);
+                Thread.sleep(20);
+            }
+            succeed(member, 15, Map.of("commitOffset", "" + retries), "");
+        }
+        try (PushConsumer unused = push(PushMode.QUEUE_BOUND)) {
+            Nodes.await("all messages arrive", () -> received.size() == retries + 1);
+        }
+        if (Simulation.isActive()) { // on real time the retries can be any time apart
+            assertThat(deliveries).hasValueLessThanOrEqualTo(3 * retries);
+        }
     }
 
     @Test

@@ -109,8 +109,8 @@ final class AdoptHandler implements ApiHandler<AdoptRequest> {
 
     private static void adopt(
             Call call, LeaderContext leader, AdoptRequest request, boolean enclosed, ConsumerGroup group) {
-        if (request.getUnread()) {
-            leader.leader().classic().adoptingRetry(group.name(), leader.classicNow());
+        if (request.getUnread() || (!request.getDead() && group.mode() != GroupMode.SHARED)) {
+            leader.leader().classic().retries().adopting(group.name(), leader.classicNow());
         }
         leader.settle(
                 call,

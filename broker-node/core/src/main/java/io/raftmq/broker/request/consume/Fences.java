@@ -64,17 +64,22 @@ final class Fences {
             }
             return refused != null;
         }
-        ErrorCode broken = request.hasFence() ? broken(fence, leader) : null;
-        if (broken != null) {
-            leader.refuse(
-                    call,
-                    new Decision.Refused<>(
-                            broken,
-                            "the consumer is fenced: its position in group " + fence.getGroup()
-                                    + " was reset or reassigned",
-                            0));
+        Decision.Refused<?> refused = request.hasFence() ? refusal(fence, leader) : null;
+        if (refused != null) {
+            leader.refuse(call, refused);
         }
-        return broken != null;
+        return refused != null;
+    }
+
+    private static Decision.@Nullable Refused<?> refusal(ReadFence fence, LeaderContext leader) {
+        ErrorCode broken = broken(fence, leader);
+        return broken == null
+                ? leader.leader().classic().retries().holdFetch(fence.getGroup(), leader.classicNow())
+                : new Decision.Refused<>(
+                        broken,
+                        "the consumer is fenced: its position in group " + fence.getGroup()
+                                + " was reset or reassigned",
+                        0);
     }
 
     /** What the reader is to be told, or null if all is as it believes. */

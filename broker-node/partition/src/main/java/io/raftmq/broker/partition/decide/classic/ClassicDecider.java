@@ -23,7 +23,6 @@ import io.raftmq.client.wire.proto.ClassicOrigin;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import io.raftmq.client.wire.proto.ReadFence;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +37,6 @@ public final class ClassicDecider {
 
     private static final int MAX_PULLED = 256;
     private static final int HANDOVER_MS = 500;
-    private static final long NEXT_RETRY_WITHIN_MS = 3_000;
 
     private final Pipeline pipeline;
     private final PartitionState applied;
@@ -59,8 +57,7 @@ public final class ClassicDecider {
     private final StaleCommits stale = new StaleCommits();
     private final LitePrefetches prefetches = new LitePrefetches();
 
-    /** Until when more retries are expected for a group, by {@link Now#leadingMs}. */
-    private final Map<String, Long> adoptingUntilMs = new HashMap<>();
+    private final RetrySeries retries = new RetrySeries();
 
     /** The offset of each group's last pull, least recent first. Only tools read it. */
     private final Map<String, Long> pulled = new LinkedHashMap<>(2, 0.75f, true);
@@ -389,9 +386,9 @@ public final class ClassicDecider {
         }
         Decision.Refused<ClassicQueue> busy = pipeline.refused();
         ClassicQueue queue = locks.live(name, queues.findForPull(name), now.leadingMs());
-        if (queue.resetPending() && now.leadingMs() < adoptingUntilMs.getOrDefault(name, 0L)) {
-            return new Decision.Refused<>(
-                    ErrorCode.BUSY, "group " + name + " is being given the originals of its retries", HANDOVER_MS);
+        Decision.Refused<ClassicQueue> held = queue.resetPending() ? retries.holdPull(name, now) : null;
+        if (held != null) {
+            return held;
         }
         boolean split = pull.hasFilters()
                 && (pull.getFilters().getSplit() || queue.marks().split());
@@ -425,13 +422,8 @@ public final class ClassicDecider {
         return refused;
     }
 
-    /**
-     * A retry that the group will not read is about to reset it to the original. Its consumer repeats all that it has not committed after
-     * each reset, so its pulls wait for the last retry of a series.
-     */
-    public void adoptingRetry(String group, Now now) {
-        adoptingUntilMs.values().removeIf(untilMs -> untilMs <= now.leadingMs());
-        adoptingUntilMs.put(group, now.leadingMs() + NEXT_RETRY_WITHIN_MS);
+    public RetrySeries retries() {
+        return retries;
     }
 
     /** See {@link PassedOffsets}; 0 if it is unknown. */
