@@ -240,14 +240,16 @@ final class GroupChecks {
     /**
      * A consumer's own copy names its original only by a RocketMQ producer's id, which two messages can share. Once the original is
      * deleted, a repeated failure cannot be told from a second message, so both letters are kept and counted. The same holds
-     * for any copy whose original a promotion has lost, since other messages get its offset.
+     * for any copy whose original a promotion has lost, since other messages get its offset, and for two retries of one deleted
+     * message that a successor takes over.
      */
     private long unmatchedLetters(TrackedMessage message) {
         boolean ambiguous = plan.has(Feature.RETENTION)
                 && plan.anyConsumer(ConsumerKind::isClassic)
                 && (message.protocol == Protocol.CLASSIC
                         || message.protocol == Protocol.GRPC
-                        || excuses.mayBeLost(message));
+                        || excuses.mayBeLost(message)
+                        || (plan.consumer().isClassic() && plan.has(Feature.TAKEOVER)));
         return ambiguous
                 ? Math.min(deadLetters.getOrDefault(message.body(), 1L), excuses.maxSuccesses(message)) - 1
                 : 0;
