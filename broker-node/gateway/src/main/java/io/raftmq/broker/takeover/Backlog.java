@@ -7,7 +7,10 @@ import io.raftmq.broker.partition.PartitionMachine;
 import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.decide.common.Outcome;
 import io.raftmq.broker.partition.model.DeadLetterNames;
+import io.raftmq.broker.partition.model.OffsetReuse;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
+import io.raftmq.broker.partition.model.story.Redeliveries;
+import io.raftmq.broker.partition.query.StoredMessages;
 import io.raftmq.broker.replica.runtime.LeaderContext;
 import io.raftmq.broker.replica.runtime.PartitionRuntime;
 import io.raftmq.client.wire.ErrorCode;
@@ -26,6 +29,9 @@ import java.util.function.Function;
  */
 record Backlog(Kind kind, ConsumerGroup group, Topic topic, PartitionRuntime partition) {
     private static final int FETCH_BYTES = 64 << 10;
+
+    /** How long after a recovery copies are adopted again, and how far back from the last one. */
+    private static final long READOPT_MS = 3_600_000;
 
     enum Kind {
         /** Due copies in the retry topic. The position is the group's committed offset, from which classic consumers would go on. */
@@ -64,6 +70,43 @@ record Backlog(Kind kind, ConsumerGroup group, Topic topic, PartitionRuntime par
         advance(read.header().getNextOffset());
         return !records.isEmpty();
     }
+
+    /**
+     * A recovery can keep this position, and lose the adoptions before it in the originals' partitions. So the last dead copies are
+     * adopted again; a partition ignores those that it remembers. Retries are not, since classic consumers may have finished them. Blocks.
+     */
+    void readopt(NodeCalls calls, Transfers transfers) {
+        Range range = NodeCalls.onLeader(partition, this::inDoubt);
+        for (long from = range.first(); from < range.end(); ) {
+            Response<FetchResponse> read = calls.fetch(partition.id(), "", from, FETCH_BYTES);
+            for (StoredRecord record : Copies.decode(read.header().getBatchesList(), read.payload())) {
+                if (record.offset() >= from && record.offset() < range.end()) {
+                    transfers.adopt(group, partition.id(), record, true);
+                }
+            }
+            from = Math.max(from + 1, read.header().getNextOffset());
+        }
+    }
+
+    private Range inDoubt(LeaderContext leader) {
+        PartitionMachine machine = leader.machine();
+        OffsetReuse cut = machine.reuse();
+        CommittedOffset stored = machine.groups().committed(positionName());
+        boolean recent = cut.raftIndex() > 0 && (cut.sinceMs() == 0 || leader.nowMs() - cut.sinceMs() < READOPT_MS);
+        long end = stored == null ? 0 : Math.min(stored.offset(), cut.firstOffset());
+        if (kind != Kind.DEAD_COPIES || !recent || end <= machine.logStartOffset()) {
+            return new Range(0, 0);
+        }
+        StoredMessages copies = machine.messages();
+        long oldestMs = copies.storeTimeMs(end - 1) - READOPT_MS;
+        long first = Math.max(machine.logStartOffset(), end - Redeliveries.MOST);
+        while (copies.storeTimeMs(first) < oldestMs) {
+            first++;
+        }
+        return new Range(first, end);
+    }
+
+    private record Range(long first, long end) {}
 
     /** -1 if there is nothing to do. */
     private long next(LeaderContext leader, MetadataImage image) {

@@ -44,6 +44,9 @@ final class TransferPool implements AutoCloseable {
     /** The applied index at which a backlog was last found empty. It is not read again until its partition changes. */
     private final Map<Key, Long> emptyAt = new ConcurrentHashMap<>();
 
+    /** The backlogs that have {@linkplain Backlog#readopt adopted again} what a recovery may have lost. */
+    private final Set<Key> readopted = ConcurrentHashMap.newKeySet();
+
     private final Map<Key, Long> roundEndedNanos = new ConcurrentHashMap<>();
 
     private volatile Map<Key, Backlog> current = Map.of();
@@ -67,6 +70,7 @@ final class TransferPool implements AutoCloseable {
         current = byKey;
         failing.keySet().retainAll(byKey.keySet());
         emptyAt.keySet().retainAll(byKey.keySet());
+        readopted.retainAll(byKey.keySet());
         roundEndedNanos.values().removeIf(ended -> System.nanoTime() - ended >= CLASSIC_ROUND_NANOS);
         for (Map.Entry<Key, Backlog> each : byKey.entrySet()) {
             Key key = each.getKey();
@@ -100,6 +104,10 @@ final class TransferPool implements AutoCloseable {
         long start = System.nanoTime();
         try {
             long index = backlog.partition().status().appliedIndex();
+            if (!readopted.contains(key)) {
+                backlog.readopt(calls, transfers);
+                readopted.add(key);
+            }
             boolean more = backlog.transfer(calls, transfers);
             if (!more && key.kind() == Backlog.Kind.DEAD_COPIES) {
                 emptyAt.put(key, index);

@@ -6,6 +6,7 @@ import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.decide.common.ProposedEntry;
 import io.raftmq.broker.partition.decide.common.QueueReaders;
 import io.raftmq.broker.partition.format.EntryReader;
+import io.raftmq.broker.partition.model.OffsetReuse;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.StateSizes;
@@ -183,6 +184,11 @@ public final class PartitionMachine {
     /** The offset the next stored message gets. */
     public long endOffset() {
         return state().head.endOffset();
+    }
+
+    /** Where recent recoveries cut the history. */
+    public OffsetReuse reuse() {
+        return state().head.reuse();
     }
 
     /** The oldest retained offset; equal to {@link #endOffset()} when nothing is retained. */

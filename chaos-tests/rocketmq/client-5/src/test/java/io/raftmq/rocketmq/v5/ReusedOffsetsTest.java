@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 /** Consumers keep running while a standby site takes over without the last messages that they have read. */
 class ReusedOffsetsTest {
     private static final String TOPIC = "orders";
+    private static final String DEAD_LETTERS = "%DEAD%billing";
     private static final String FORGOTTEN = "refunds";
     private static final String PARTLY_KEPT = "prices";
 
@@ -164,44 +165,61 @@ class ReusedOffsetsTest {
         assumeTrue(Broker.isRaftMq());
         try (Broker broker = Broker.startSites("reused-copies", 3, 0);
                 Clients clients = new Clients(broker)) {
-            broker.raftmq("topic", "create", TOPIC, "--partitions", "1");
-            broker.raftmq("topic", "create", "%DEAD%billing", "--partitions", "1", "--replicas", "1");
-            Matcher leader = Pattern.compile("\"leader\": ?(\\d)")
-                    .matcher(broker.raftmq("topic", "describe", "%DEAD%billing", "--json"));
-            assertThat(leader.find()).isTrue();
-            int holder = Integer.parseInt(leader.group(1));
-            int survivor = holder % 3 + 1;
-            int third = survivor % 3 + 1;
-            broker.stop(third); // so that every quorum includes the survivor
-            DefaultMQPushConsumer consumer = quick(clients.pushConsumer("billing", TOPIC, "*"));
-            consumer.setNamesrvAddr(broker.values("namesrv").get(survivor - 1));
-            consumer.setMaxReconsumeTimes(0);
-            AtomicReference<String> failing = new AtomicReference<>("before");
-            consumer.registerMessageListener((MessageListenerConcurrently)
-                    (messages, context) -> bodies(messages).contains(failing.get())
-                            ? ConsumeConcurrentlyStatus.RECONSUME_LATER
-                            : ConsumeConcurrentlyStatus.CONSUME_SUCCESS);
-            consumer.start();
-            await("the group", () -> broker.raftmq("group", "list").contains("billing"));
-            produce(broker, TOPIC, "before");
-            await("the first dead letter", () -> deadLetters(broker) == 1);
-
-            failing.set("after");
-            broker.kill(holder);
-            broker.stop(survivor);
-            broker.recover(survivor, "--lost-nodes", holder + "," + third, "--confirm", "--allow-empty");
-            broker.restart(survivor);
+            loseAfterADeadLetter(broker, clients, DEAD_LETTERS, TOPIC);
             produce(broker, TOPIC, "after");
 
             await("the second dead letter", () -> deadLetters(broker) == 2);
         }
     }
 
+    @Test
+    void aLostDeadLetterIsMadeAgainFromItsCopy() throws Exception {
+        assumeTrue(Broker.isRaftMq());
+        try (Broker broker = Broker.startSites("lost-letter", 3, 0);
+                Clients clients = new Clients(broker)) {
+            loseAfterADeadLetter(broker, clients, TOPIC, DEAD_LETTERS);
+
+            await("the dead letter", () -> deadLetters(broker) == 1);
+        }
+    }
+
+    /** A message becomes a dead letter, and a recovery then keeps only one of its two topics. From then on only "after" fails. */
+    private static void loseAfterADeadLetter(Broker broker, Clients clients, String lost, String kept)
+            throws Exception {
+        broker.raftmq("topic", "create", kept, "--partitions", "1");
+        broker.raftmq("topic", "create", lost, "--partitions", "1", "--replicas", "1");
+        Matcher leader =
+                Pattern.compile("\"leader\": ?(\\d)").matcher(broker.raftmq("topic", "describe", lost, "--json"));
+        assertThat(leader.find()).isTrue();
+        int holder = Integer.parseInt(leader.group(1));
+        int survivor = holder % 3 + 1;
+        int third = survivor % 3 + 1;
+        broker.stop(third); // so that every quorum includes the survivor
+        DefaultMQPushConsumer consumer = quick(clients.pushConsumer("billing", TOPIC, "*"));
+        consumer.setNamesrvAddr(broker.values("namesrv").get(survivor - 1));
+        consumer.setMaxReconsumeTimes(0);
+        AtomicReference<String> failing = new AtomicReference<>("before");
+        consumer.registerMessageListener((MessageListenerConcurrently)
+                (messages, context) -> bodies(messages).contains(failing.get())
+                        ? ConsumeConcurrentlyStatus.RECONSUME_LATER
+                        : ConsumeConcurrentlyStatus.CONSUME_SUCCESS);
+        consumer.start();
+        await("the group", () -> broker.raftmq("group", "list").contains("billing"));
+        produce(broker, TOPIC, "before");
+        await("the first dead letter", () -> deadLetters(broker) == 1);
+
+        failing.set("after");
+        broker.kill(holder);
+        broker.stop(survivor);
+        broker.recover(survivor, "--lost-nodes", holder + "," + third, "--confirm", "--allow-empty");
+        broker.restart(survivor);
+    }
+
     private static long deadLetters(Broker broker) throws InterruptedException {
         Thread.sleep(500); // a command costs too much to repeat without a pause
         return broker.raftmq("dlq", "list", "billing")
                 .lines()
-                .filter(line -> line.contains(TOPIC))
+                .filter(line -> line.contains("FAILED"))
                 .count();
     }
 
