@@ -266,8 +266,10 @@ class ClockJumpsTest {
 
     /** The month that the clocks gain must not count as idle time, whether the node ran through it or did not exist yet. */
     @ParameterizedTest
-    @CsvSource({"60, true", "60, false", "0, true", "0, false"})
-    void aStepBackThatARestartUndoesAgesNothing(int daysOfUptime, boolean stepRecorded) throws Exception {
+    @CsvSource({"60, true, 0", "60, false, 0", "0, true, 0", "0, false, 0", "60, true, 8", "60, false, 8", "0, false, 8"
+    })
+    void aStepBackThatARestartUndoesAgesNothing(int daysOfUptime, boolean stepRecorded, int hoursOfSecondStep)
+            throws Exception {
         try (TestCluster cluster =
                         new TestCluster(dir, 1, Map.of("retention.check", "1s", "retention.grace-period", "10s"));
                 RaftMqClient client = RaftMqClient.connect(cluster.bootstrap())) {
@@ -280,8 +282,10 @@ class ClockJumpsTest {
             cluster.start(1);
             Thread.sleep(2_000);
 
+            cluster.host(1).shiftClock(Duration.ofDays(-30).plusHours(hoursOfSecondStep));
+            Thread.sleep(10_000);
             cluster.host(1).shiftClock(Duration.ofDays(-30));
-            Thread.sleep(20_000);
+            Thread.sleep(10_000);
             cluster.stop(1);
             if (!stepRecorded) {
                 Files.writeString(uptime, before);

@@ -63,13 +63,13 @@ final class LeaderTime {
         check(false);
     }
 
-    /** The clock times that the latest step back repeats, unless it was undone. */
+    /** The clock times that the latest steps back repeat, unless they were undone. */
     private static Uptime.Period repeated(Timeline timeline) {
         Uptime.Period latest = new Uptime.Period(0, 0);
         for (Jump jump : timeline.jumps()) {
             if (jump.backMs() > 0) {
                 long fromMs = timeline.toClock(jump.atMs());
-                latest = new Uptime.Period(fromMs, fromMs + jump.backMs());
+                latest = new Uptime.Period(fromMs, fromMs + timeline.latestBackMs());
             }
         }
         return latest;

@@ -151,13 +151,28 @@ public record Timeline(long offsetMs, long setBackMs, List<Jump> jumps, boolean 
         return movedMs == ms ? next : next.with(Jump.correction(nowMs, movedMs - ms));
     }
 
-    /** The size of the step back that this advance undoes, or 0. After a day, an outage of that length is more likely. */
+    /** The size of the last step back, or series of them, that this advance undoes; or 0. After a day, an outage of that length is more likely. */
     public long undoneBy(long ms, long nowMs) {
         Jump last = jumps.isEmpty() ? null : jumps.get(jumps.size() - 1);
-        long backMs = last == null ? 0 : last.backMs();
-        return last != null && corrects(ms, backMs) && (backMs > Jump.PLAUSIBLE_MS || nowMs - last.atMs() < 86_400_000)
-                ? backMs
-                : 0;
+        if (last == null || last.backMs() <= 0) {
+            return 0;
+        }
+        long seriesMs = latestBackMs();
+        long backMs = Math.abs(ms - seriesMs) < Math.abs(ms - last.backMs()) ? seriesMs : last.backMs();
+        return corrects(ms, backMs) && (backMs > Jump.PLAUSIBLE_MS || nowMs - last.atMs() < 86_400_000) ? backMs : 0;
+    }
+
+    /** The size of the latest step back, with those before it that the clocks had not made up by then. */
+    public long latestBackMs() {
+        long sumMs = 0;
+        long atMs = 0;
+        for (Jump jump : jumps) {
+            if (jump.backMs() > 0) {
+                sumMs = jump.backMs() + (jump.atMs() - atMs < sumMs ? sumMs : 0);
+                atMs = jump.atMs();
+            }
+        }
+        return sumMs;
     }
 
     /** How far all jumps together have set the clocks back, if positive. */
@@ -171,7 +186,9 @@ public record Timeline(long offsetMs, long setBackMs, List<Jump> jumps, boolean 
      * @param undoes whether that undoes the last jump, as far as it set them back, even if their sizes differ
      */
     public Timeline setForward(long ms, boolean undoes, long nowMs) {
-        long backMs = undoes ? Math.max(0, jumps.get(jumps.size() - 1).backMs()) : undoneBy(ms, nowMs);
+        long backMs = undoes || undoneBy(ms, nowMs) > 0
+                ? Math.max(0, jumps.get(jumps.size() - 1).backMs())
+                : 0;
         long undoneMs = Math.min(ms, backMs);
         List<Jump> all = new ArrayList<>(jumps);
         if (undoneMs > 0) {
