@@ -52,6 +52,7 @@ final class Subscriptions {
     private final Function<String, Optional<ConsumerGroup>> registered;
     private final UnaryOperator<String> canaryProperty;
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
+    private final UnreportedFilters unreported = new UnreportedFilters();
     private final AtomicLong changes = new AtomicLong();
     /** By group, then by topic. */
     private final Map<String, SortedMap<String, Conflict>> conflicts = new HashMap<>();
@@ -113,8 +114,8 @@ final class Subscriptions {
                     null,
                     canaries);
         }
-        List<Filter> others = ofDeparted(group, topic, own);
         Conflict conflict = conflictsOf(group).get(topic);
+        List<Filter> others = ofDeparted(group, topic, own);
         if (conflict != null && conflict.ofFilters()) {
             List<String> onlyPuller = puller == null ? List.of() : List.of(puller.id());
             conflict.holders().forEach((selector, holders) -> {
@@ -213,6 +214,9 @@ final class Subscriptions {
                 .apply(group)
                 .ifPresent(known -> departed.addAll(
                         SubscribedFilters.selection(known, name, own.filter()).awaited()));
+        if (!own.filter().equals(Filter.ALL)) {
+            departed.addAll(unreported(group, topic));
+        }
         if (!departed.isEmpty()) {
             Set<Selector> live = inUse(group).getOrDefault(name, Set.of());
             departed.removeIf(filter ->
@@ -228,15 +232,41 @@ final class Subscriptions {
         List<String> awaited = known == null || known.mode() == GroupMode.BROADCAST
                 ? List.of()
                 : known.sets().filtersOf(TopicNames.toNative(topic));
-        if (awaited.size() <= 1 && (conflict == null || !conflict.ofFilters())) {
+        List<Filter> justLeft = unreported(group, topic);
+        if (awaited.size() <= 1 && justLeft.isEmpty() && (conflict == null || !conflict.ofFilters())) {
             return Set.of();
         }
-        Set<Filter> all = new HashSet<>();
+        Set<Filter> all = new HashSet<>(justLeft);
         awaited.forEach(text -> all.add(FilterCache.get(text)));
         if (conflict != null) {
             conflict.holders().keySet().forEach(selector -> all.add(selector.filter()));
         }
         return all;
+    }
+
+    private List<Filter> unreported(String group, String topic) {
+        return unreported.isEmpty() ? List.of() : unreported.of(group, topic, reported(group, topic));
+    }
+
+    private List<Filter> reported(String group, String topic) {
+        return registered.apply(group).stream()
+                .flatMap(known -> known.sets().filtersOf(TopicNames.toNative(topic)).stream())
+                .map(FilterCache::get)
+                .toList();
+    }
+
+    /** Remembers the filters of a former conflict that neither a member nor the metadata has. Canaries have their own rules. */
+    private void noteDeparted(String group, String topic, Conflict former) {
+        List<Filter> reported = reported(group, topic);
+        String property = canaryProperty(group);
+        for (Selector selector : former.holders().keySet()) {
+            if (!reported.isEmpty()
+                    && !reported.contains(selector.filter())
+                    && !selector.isCanary(property)
+                    && holders(group, topic, selector).isEmpty()) {
+                unreported.add(group, topic, selector.filter());
+            }
+        }
     }
 
     static Optional<Selector> of(Member member, String topic) {
@@ -336,6 +366,7 @@ final class Subscriptions {
         if (!changed.remove(group)) {
             return known;
         }
+        known.forEach((topic, former) -> noteDeparted(group, topic, former));
         SortedMap<String, Conflict> found = find(group, known);
         if (found.isEmpty()) {
             conflicts.remove(group);

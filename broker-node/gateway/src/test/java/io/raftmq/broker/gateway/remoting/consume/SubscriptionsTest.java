@@ -123,6 +123,22 @@ class SubscriptionsTest {
     }
 
     @Test
+    void aFilterIsAwaitedAlthoughItsMemberLeftBeforeTheMetadataHadIt() {
+        registered = Optional.of(new ConsumerGroup(
+                "g", GroupMode.QUEUE_BOUND, 1, 1, 0, new TreeMap<>(Map.of("t", "a")), new TreeMap<>()));
+        Member old = join("old", "t", "a");
+        Member brief = join("brief", "t", "a || b");
+        assertThat(verdict(old, "b")).isEqualTo(Verdict.STOP);
+
+        members.remove(brief);
+        subscriptions.changed("g");
+
+        assertThat(verdict(old, "b")).isEqualTo(Verdict.STOP);
+        assertThat(verdict(old, "c")).isEqualTo(Verdict.SKIP);
+        assertThat(subscriptions.differing("g", "t")).hasSize(2);
+    }
+
+    @Test
     void theWidestFilterTakesOverWhenADifferenceLasts() {
         AtomicLong nanos = new AtomicLong();
         Cohorts cohorts = new Cohorts(nanos::get, () -> true, group -> canaryProperty);
