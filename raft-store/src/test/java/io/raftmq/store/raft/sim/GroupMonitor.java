@@ -93,6 +93,10 @@ final class GroupMonitor {
         return leaders.tailMap(term, true).containsValue(peer);
     }
 
+    boolean hasLedIn(PeerId peer, long term) {
+        return peer.equals(leaders.get(term));
+    }
+
     /** Checks every replica that has ever been looked at. */
     void checkAll() {
         List.copyOf(records.keySet()).forEach(this::check);

@@ -2,6 +2,7 @@ package io.raftmq.store.raft.sim;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
@@ -293,8 +294,12 @@ final class Witness {
                     Invariant.VOTE,
                     "it grants " + vote + " after " + exchange.vote,
                     voter);
+            // The winner's request can be decided before its first entry is stored, and repeated afterwards.
+            boolean ofCandidate = had.getTerm() == vote.term()
+                    && group.monitor.hasLedIn(PeerId.parsePeer(vote.votedFor()), vote.term());
             require(
                     !stillHas
+                            || ofCandidate
                             || lastOf(request).compareTo(had) >= 0
                             || (had.getIndex() <= voter.mark().getIndex() && !isCommitted(had)),
                     Invariant.VOTE,
