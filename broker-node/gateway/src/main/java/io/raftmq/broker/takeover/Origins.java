@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the message that a copy in a retry or dead-letter topic was made from. */
@@ -77,16 +78,25 @@ final class Origins {
                                 : "its topic does not exist"));
     }
 
-    /** Whether a deleted original already has a dead letter. Another message may have borrowed its offset, so they are compared. */
+    /**
+     * Whether a deleted original already has a dead letter. If another message had borrowed its offset, the letter is at the next
+     * deleted offset that was free.
+     */
     boolean hasLetter(ConsumerGroup group, Origin origin, MessageRecord copy) {
-        if (origin.offset() < 0) {
-            return false;
-        }
+        GroupId partition = origin.partition();
+        long deleted = origin.offset() < 0 ? 0 : calls.bounds(partition).getLogStartOffset();
+        return LongStream.range(0, Math.min(deleted, MAX_MATCHES))
+                .mapToObj(i -> letterAt(group, partition, (origin.offset() + i) % deleted))
+                .takeWhile(Optional::isPresent)
+                .anyMatch(letter -> isOriginal(partition, origin.offset(), letter.orElseThrow(), copy));
+    }
+
+    private Optional<MessageRecord> letterAt(ConsumerGroup group, GroupId partition, long offset) {
         ListDeadLettersRequest request = ListDeadLettersRequest.newBuilder()
                 .setGroup(group.name())
-                .setTopicUid(origin.partition().topicUid())
-                .setPartition(origin.partition().partition())
-                .setFromLetterOf(origin.offset())
+                .setTopicUid(partition.topicUid())
+                .setPartition(partition.partition())
+                .setFromLetterOf(offset)
                 .setMaxLetters(1)
                 .setMaxBytes(1)
                 .build();
@@ -97,12 +107,14 @@ final class Origins {
             if (Futures.code(e) != ErrorCode.DAMAGED_DATA) {
                 throw e;
             }
-            return false; // an unreadable letter cannot stand for this copy
+            return Optional.empty(); // an unreadable letter cannot stand for this copy
         }
-        return page.header().getLettersList().stream().anyMatch(letter -> letter.getOffset() == origin.offset())
-                && Copies.decode(page.header().getBatchesList(), page.payload()).stream()
-                        .map(StoredRecord::message)
-                        .anyMatch(message -> isOriginal(origin.partition(), origin.offset(), message, copy));
+        if (page.header().getLettersList().stream().noneMatch(letter -> letter.getOffset() == offset)) {
+            return Optional.empty();
+        }
+        return Copies.decode(page.header().getBatchesList(), page.payload()).stream()
+                .map(StoredRecord::message)
+                .findFirst();
     }
 
     /** A copy that a client made itself, or that was migrated, has no usable offset id, and is looked up by its unique key. */

@@ -266,7 +266,8 @@ class ClassicDeadLettersTest {
         join("repeated", 4, true);
         commit(name, 4);
         admin.trimTopic(name, admin.previewTrim(new TopicPartition(name, 0), 4).plan());
-        // The first copy names no original, so it borrows offset 0. That must not hide the real message 0.
+        // Two other copies take offset 2 and any free one. They must neither hide a message nor its first letter.
+        send(ownCopy(MessageIds.ofPlace(uid(name), 0, 2)).body("changed"));
         send(ownCopy("unknown").body("borrowed"));
         for (int offset : List.of(2, 2, 0)) {
             send(ownCopy(MessageIds.ofPlace(uid(name), 0, offset)).body("message " + offset));
@@ -274,9 +275,9 @@ class ClassicDeadLettersTest {
 
         assertThat(letters())
                 .extracting(letter -> letter.message().bodyAsString())
-                .containsExactly("borrowed", "message 2", "message 0");
+                .containsExactly("changed", "borrowed", "message 2", "message 0");
         assertThat(admin.groupLedger(name).counts(name).of(GroupLedger.Part.DEAD_LETTERED))
-                .isEqualTo(3);
+                .isEqualTo(4);
     }
 
     @Test
