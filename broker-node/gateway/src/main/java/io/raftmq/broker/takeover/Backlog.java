@@ -72,8 +72,8 @@ record Backlog(Kind kind, ConsumerGroup group, Topic topic, PartitionRuntime par
     }
 
     /**
-     * A recovery can keep this position, and lose the adoptions before it in the originals' partitions. So the last dead copies are
-     * adopted again; a partition ignores those that it remembers. Retries are not, since classic consumers may have finished them. Blocks.
+     * A recovery can keep this position, and lose the adoptions before it in the originals' partitions. So the last copies are
+     * adopted again; a partition ignores those that it remembers. That can repeat a retry that a classic consumer has finished. Blocks.
      */
     void readopt(NodeCalls calls, Transfers transfers) {
         Range range = NodeCalls.onLeader(partition, this::inDoubt);
@@ -81,7 +81,7 @@ record Backlog(Kind kind, ConsumerGroup group, Topic topic, PartitionRuntime par
             Response<FetchResponse> read = calls.fetch(partition.id(), "", from, FETCH_BYTES);
             for (StoredRecord record : Copies.decode(read.header().getBatchesList(), read.payload())) {
                 if (record.offset() >= from && record.offset() < range.end()) {
-                    transfers.adopt(group, partition.id(), record, true);
+                    transfers.adopt(group, partition.id(), record, kind == Kind.DEAD_COPIES);
                 }
             }
             from = Math.max(from + 1, read.header().getNextOffset());
@@ -94,7 +94,7 @@ record Backlog(Kind kind, ConsumerGroup group, Topic topic, PartitionRuntime par
         CommittedOffset stored = machine.groups().committed(positionName());
         boolean recent = cut.raftIndex() > 0 && (cut.sinceMs() == 0 || leader.nowMs() - cut.sinceMs() < READOPT_MS);
         long end = stored == null ? 0 : Math.min(stored.offset(), cut.firstOffset());
-        if (kind != Kind.DEAD_COPIES || !recent || end <= machine.logStartOffset()) {
+        if (kind == Kind.DEAD_LETTERS || !recent || end <= machine.logStartOffset()) {
             return new Range(0, 0);
         }
         StoredMessages copies = machine.messages();

@@ -24,9 +24,11 @@ import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.consumer.store.ReadOffsetType;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.netty.NettyClientConfig;
 import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.Test;
 class ReusedOffsetsTest {
     private static final String TOPIC = "orders";
     private static final String DEAD_LETTERS = "%DEAD%billing";
+    private static final String RETRIES = "%RETRY%billing";
     private static final String FORGOTTEN = "refunds";
     private static final String PARTLY_KEPT = "prices";
 
@@ -183,20 +186,49 @@ class ReusedOffsetsTest {
         }
     }
 
+    /** The retry has no place in the emptied topic, so it ends as a dead letter. */
+    @Test
+    void aRetryIsNotSkippedIfOnlyThePositionBehindItIsKept() throws Exception {
+        assumeTrue(Broker.isRaftMq());
+        try (Broker broker = Broker.startSites("lost-retry", 3, 0);
+                Clients clients = new Clients(broker)) {
+            Loss loss = Loss.prepare(broker, TOPIC, RETRIES);
+            DefaultMQPushConsumer push = quick(clients.pushConsumer("billing", TOPIC, "*"));
+            push.setNamesrvAddr(loss.nameServer());
+            push.registerMessageListener(
+                    (MessageListenerConcurrently) (messages, context) -> ConsumeConcurrentlyStatus.RECONSUME_LATER);
+            push.start();
+            await("the group", () -> broker.raftmq("group", "list").contains("billing"));
+            produce(broker, TOPIC, "failed");
+            var offsets = push.getDefaultMQPushConsumerImpl().getOffsetStore();
+            MessageQueue queue = new MessageQueue(TOPIC, "raftmq", 0);
+            await("the send-back", () -> offsets.readOffset(queue, ReadOffsetType.READ_FROM_MEMORY) == 1);
+            push.shutdown();
+
+            DefaultLitePullConsumer lite =
+                    quick(clients.add(new DefaultLitePullConsumer("billing"), DefaultLitePullConsumer::shutdown));
+            lite.setNamesrvAddr(loss.nameServer());
+            lite.setAutoCommit(false);
+            lite.subscribe(TOPIC, "*");
+            lite.start();
+            MessageQueue retries = new MessageQueue(RETRIES, "raftmq", 0);
+            await(
+                    "the position behind the retry",
+                    () -> lite.getOffsetStore().readOffset(retries, ReadOffsetType.READ_FROM_STORE) == 1);
+            Thread.sleep(1_000); // until the survivor has learned of that commit, without which the retry is passed on
+            // anyway
+            loss.happen();
+
+            await("the dead letter", () -> deadLetters(broker) == 1);
+        }
+    }
+
     /** A message becomes a dead letter, and a recovery then keeps only one of its two topics. From then on only "after" fails. */
     private static void loseAfterADeadLetter(Broker broker, Clients clients, String lost, String kept)
             throws Exception {
-        broker.raftmq("topic", "create", kept, "--partitions", "1");
-        broker.raftmq("topic", "create", lost, "--partitions", "1", "--replicas", "1");
-        Matcher leader =
-                Pattern.compile("\"leader\": ?(\\d)").matcher(broker.raftmq("topic", "describe", lost, "--json"));
-        assertThat(leader.find()).isTrue();
-        int holder = Integer.parseInt(leader.group(1));
-        int survivor = holder % 3 + 1;
-        int third = survivor % 3 + 1;
-        broker.stop(third); // so that every quorum includes the survivor
+        Loss loss = Loss.prepare(broker, lost, kept);
         DefaultMQPushConsumer consumer = quick(clients.pushConsumer("billing", TOPIC, "*"));
-        consumer.setNamesrvAddr(broker.values("namesrv").get(survivor - 1));
+        consumer.setNamesrvAddr(loss.nameServer());
         consumer.setMaxReconsumeTimes(0);
         AtomicReference<String> failing = new AtomicReference<>("before");
         consumer.registerMessageListener((MessageListenerConcurrently)
@@ -209,10 +241,34 @@ class ReusedOffsetsTest {
         await("the first dead letter", () -> deadLetters(broker) == 1);
 
         failing.set("after");
-        broker.kill(holder);
-        broker.stop(survivor);
-        broker.recover(survivor, "--lost-nodes", holder + "," + third, "--confirm", "--allow-empty");
-        broker.restart(survivor);
+        loss.happen();
+    }
+
+    /** A recovery on the survivor that keeps one topic whole, and empties another, whose only replica is on the holder. */
+    private record Loss(Broker broker, int holder, int survivor, int third) {
+        static Loss prepare(Broker broker, String lost, String kept) throws Exception {
+            broker.raftmq("topic", "create", kept, "--partitions", "1");
+            broker.raftmq("topic", "create", lost, "--partitions", "1", "--replicas", "1");
+            Matcher leader =
+                    Pattern.compile("\"leader\": ?(\\d)").matcher(broker.raftmq("topic", "describe", lost, "--json"));
+            assertThat(leader.find()).isTrue();
+            int holder = Integer.parseInt(leader.group(1));
+            int survivor = holder % 3 + 1;
+            int third = survivor % 3 + 1;
+            broker.stop(third); // so that every quorum includes the survivor
+            return new Loss(broker, holder, survivor, third);
+        }
+
+        String nameServer() throws Exception {
+            return broker.values("namesrv").get(survivor - 1);
+        }
+
+        void happen() throws Exception {
+            broker.kill(holder);
+            broker.stop(survivor);
+            broker.recover(survivor, "--lost-nodes", holder + "," + third, "--confirm", "--allow-empty");
+            broker.restart(survivor);
+        }
     }
 
     private static long deadLetters(Broker broker) throws InterruptedException {
