@@ -110,10 +110,15 @@ final class Cluster implements AutoCloseable {
 
     /** The runs whose stores are open and have not crashed. */
     List<Boot> running() {
+        return powered().stream().filter(boot -> topology().isUp(boot.name)).toList();
+    }
+
+    /** Includes the nodes that are still starting. */
+    List<Boot> powered() {
         return nodes.stream()
                 .map(Node::boot)
                 .filter(Objects::nonNull)
-                .filter(boot -> !boot.crashed && topology().isUp(boot.name))
+                .filter(boot -> !boot.crashed)
                 .toList();
     }
 

@@ -102,7 +102,7 @@ final class Faults implements Moment.Listener {
         healAtMillis = 0;
         cluster.reconnect();
         cluster.network.delayNanos.clear();
-        for (Boot boot : cluster.running()) {
+        for (Boot boot : cluster.powered()) {
             boot.disk.extraFsyncNanos = 0;
             boot.host.delayThreads(0, Duration.ZERO);
         }
