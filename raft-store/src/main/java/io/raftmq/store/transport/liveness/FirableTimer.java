@@ -17,10 +17,12 @@ import org.slf4j.LoggerFactory;
  */
 final class FirableTimer implements Timer {
     private static final Logger log = LoggerFactory.getLogger(FirableTimer.class);
+    private static final long LATE_MILLIS = 20;
 
     private final Timer shared;
     private final Runnable onStop;
     private volatile @Nullable LongSupplier delayMillis;
+    private volatile @Nullable Runnable awaitLock;
     private volatile @Nullable Held held;
 
     FirableTimer(Timer shared, Runnable onStop) {
@@ -33,6 +35,11 @@ final class FirableTimer implements Timer {
         delayMillis = millis;
     }
 
+    /** A task that gets its lock late waits for its whole delay once more. It may have queued behind another group's wait. */
+    void restartIfLate(Runnable awaitLock) {
+        this.awaitLock = awaitLock;
+    }
+
     /** Runs the waiting task on this thread instead of later; false if none waits. */
     boolean fireNow() {
         Held now = held;
@@ -42,11 +49,9 @@ final class FirableTimer implements Timer {
     @Override
     public Timeout newTimeout(TimerTask task, long delay, TimeUnit unit) {
         LongSupplier own = delayMillis;
-        Held fresh = new Held(task);
+        Held fresh = new Held(task, own == null ? unit.toMillis(delay) : own.getAsLong());
         held = fresh;
-        fresh.timeout = own == null
-                ? shared.newTimeout(fresh, delay, unit)
-                : shared.newTimeout(fresh, own.getAsLong(), TimeUnit.MILLISECONDS);
+        fresh.schedule();
         return fresh;
     }
 
@@ -59,12 +64,20 @@ final class FirableTimer implements Timer {
     /** A task that runs once: when its time comes, or when it is fired, or never if it is cancelled first. */
     private final class Held implements Timeout, TimerTask {
         private final TimerTask task;
+        private final long millis;
+        private final long startNanos = System.nanoTime();
         private final AtomicBoolean taken = new AtomicBoolean();
         private volatile @Nullable Timeout timeout;
         private volatile boolean cancelled;
+        private volatile boolean restarted;
 
-        Held(TimerTask task) {
+        Held(TimerTask task, long millis) {
             this.task = task;
+            this.millis = millis;
+        }
+
+        void schedule() {
+            timeout = shared.newTimeout(this, millis, TimeUnit.MILLISECONDS);
         }
 
         boolean fire() {
@@ -89,9 +102,21 @@ final class FirableTimer implements Timer {
 
         @Override
         public void run(Timeout due) throws Exception {
-            if (taken.compareAndSet(false, true)) {
+            if (!restarted && getsLockLate() && !taken.get()) {
+                restarted = true;
+                schedule();
+            } else if (taken.compareAndSet(false, true)) {
                 task.run(this);
             }
+        }
+
+        private boolean getsLockLate() {
+            Runnable await = awaitLock;
+            if (await == null) {
+                return false;
+            }
+            await.run();
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) > millis + LATE_MILLIS;
         }
 
         @Override

@@ -125,7 +125,13 @@ public final class ReplicaElections {
         this.election = FirableTimers.find(FirableTimers.ELECTION + name);
         this.stepDown = FirableTimers.find(FirableTimers.STEP_DOWN + name);
         useDelays(election, ELECTION_MIN_MILLIS, ELECTION_MAX_MILLIS, TimeoutScale.NONE);
-        useDelays(FirableTimers.find(FirableTimers.VOTE + name), VOTE_MIN_MILLIS, VOTE_MAX_MILLIS, scale);
+        FirableTimer vote = FirableTimers.find(FirableTimers.VOTE + name);
+        useDelays(vote, VOTE_MIN_MILLIS, VOTE_MAX_MILLIS, scale);
+        if (vote != null) {
+            // A candidate stores its own vote under the group's lock, and asks for the others afterwards.
+            // On a slow disk its time would always be over by then.
+            vote.restartIfLate(node::getLeaderId);
+        }
     }
 
     private static void useDelays(@Nullable FirableTimer timer, long minMillis, long maxMillis, TimeoutScale scale) {

@@ -55,6 +55,22 @@ enum Schedule {
             cluster.start(nodes("AC"));
         }
     },
+    /** Only A can win. Storing its own vote takes it longer than a candidate usually waits. */
+    ONLY_CANDIDATE_HAS_A_SLOW_DISK {
+        @Override
+        void play(Cluster cluster, History history) {
+            cluster.kill(nodes("C"));
+            long last = history.send(5);
+            history.awaitApplied('A', last);
+            cluster.kill(nodes("AB"));
+            cluster.start(nodes("AC"));
+            NodeDisk disk = cluster.node('A').running().disk;
+            disk.extraFsyncNanos = TimeUnit.MILLISECONDS.toNanos(700);
+            history.resume();
+            assertThat(history.send(1)).isGreaterThan(last);
+            disk.extraFsyncNanos = 0;
+        }
+    },
     /** Only D can win, and it needs the vote of B, which has never heard of it. */
     VOTER_MISSED_A_CHANGE {
         @Override
