@@ -16,7 +16,8 @@ public final class ConsumeHandlers {
                 context.clients()::members,
                 context.counters(),
                 group -> context.node().api().image().group(group),
-                canaryProperties::of);
+                canaryProperties::of,
+                System::nanoTime);
         Rebalances rebalances = new Rebalances(context);
         GroupReporter reporter = new GroupReporter(context, subscriptions, pop);
         pop.onChange(group -> {

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,7 +53,7 @@ final class Subscriptions {
     private final Function<String, Optional<ConsumerGroup>> registered;
     private final UnaryOperator<String> canaryProperty;
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
-    private final UnreportedFilters unreported = new UnreportedFilters();
+    private final UnreportedFilters unreported;
     private final AtomicLong changes = new AtomicLong();
     /** By group, then by topic. */
     private final Map<String, SortedMap<String, Conflict>> conflicts = new HashMap<>();
@@ -71,7 +72,9 @@ final class Subscriptions {
             Function<String, List<Member>> members,
             GatewayCounters counters,
             Function<String, Optional<ConsumerGroup>> registered,
-            UnaryOperator<String> canaryProperty) {
+            UnaryOperator<String> canaryProperty,
+            LongSupplier nanos) {
+        this.unreported = new UnreportedFilters(nanos);
         this.canaryProperty = canaryProperty;
         this.members = members;
         this.counters = counters;
@@ -84,9 +87,9 @@ final class Subscriptions {
         changes.incrementAndGet();
     }
 
-    /** Rises whenever the members of any group have changed. */
+    /** Rises whenever the members of any group have changed, or an unreported filter is no longer awaited. */
     long changes() {
-        return changes.get();
+        return changes.get() + unreported.expiries();
     }
 
     /** Logs and counts the group's new conflicts without waiting for a pull. */

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * The filters whose last member left before this node's metadata had them. They are awaited from memory for a moment, so that other
@@ -17,10 +19,16 @@ final class UnreportedFilters {
     private record Key(String group, String topic, Filter filter) {}
 
     private final Map<Key, Long> leftNanos = new ConcurrentHashMap<>();
+    private final AtomicLong expiries = new AtomicLong();
+    private final LongSupplier nanos;
+
+    UnreportedFilters(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
 
     void add(String group, String topic, Filter filter) {
         expire();
-        leftNanos.put(new Key(group, topic, filter), System.nanoTime());
+        leftNanos.put(new Key(group, topic, filter), nanos.getAsLong());
     }
 
     /** @param reported the topic's filters in the metadata, which decides from now on when they end */
@@ -37,7 +45,15 @@ final class UnreportedFilters {
         return leftNanos.isEmpty();
     }
 
+    /** Rises whenever a filter's time is over. */
+    long expiries() {
+        expire();
+        return expiries.get();
+    }
+
     private void expire() {
-        leftNanos.values().removeIf(at -> System.nanoTime() - at >= KEEP_NANOS);
+        if (!isEmpty() && leftNanos.values().removeIf(at -> nanos.getAsLong() - at >= KEEP_NANOS)) {
+            expiries.incrementAndGet();
+        }
     }
 }

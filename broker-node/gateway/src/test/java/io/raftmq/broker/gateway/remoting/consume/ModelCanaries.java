@@ -41,9 +41,13 @@ final class ModelCanaries {
     private String property = "env";
     private SubscriptionSets sets = SubscriptionSets.NONE;
     private Optional<ConsumerGroup> registered = Optional.empty();
-    private final Subscriptions subscriptions = new Subscriptions(
-            group -> List.copyOf(members.values()), new GatewayCounters(), group -> registered, group -> property);
     private long nanos;
+    private final Subscriptions subscriptions = new Subscriptions(
+            group -> List.copyOf(members.values()),
+            new GatewayCounters(),
+            group -> registered,
+            group -> property,
+            () -> nanos);
     private final FilterSplits splits = SubscriptionsTest.splits(subscriptions, () -> nanos);
 
     /** Another gateway, which knows the same now and learns nothing more. */

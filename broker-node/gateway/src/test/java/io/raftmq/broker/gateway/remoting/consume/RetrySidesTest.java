@@ -20,8 +20,8 @@ class RetrySidesTest {
     private static final String GRAY = "env = 'gray'";
 
     private final List<Member> members = new ArrayList<>();
-    private final Subscriptions subscriptions =
-            new Subscriptions(group -> members, new GatewayCounters(), group -> Optional.empty(), group -> "env");
+    private final Subscriptions subscriptions = new Subscriptions(
+            group -> members, new GatewayCounters(), group -> Optional.empty(), group -> "env", () -> 0);
     private final Cohorts cohorts = new Cohorts(() -> 0, () -> true, group -> "env");
     private final RetrySides sides = new RetrySides(subscriptions, cohorts, () -> true);
 

@@ -30,8 +30,9 @@ class SubscriptionsTest {
     private final GatewayCounters counters = new GatewayCounters();
     private Optional<ConsumerGroup> registered = Optional.empty();
     private String canaryProperty = "";
+    private long nowNanos;
     private final Subscriptions subscriptions =
-            new Subscriptions(group -> members, counters, group -> registered, group -> canaryProperty);
+            new Subscriptions(group -> members, counters, group -> registered, group -> canaryProperty, () -> nowNanos);
 
     private Member join(String id, String topic, String tags) {
         return join(id, topic, "TAG", tags);
@@ -136,6 +137,12 @@ class SubscriptionsTest {
         assertThat(verdict(old, "b")).isEqualTo(Verdict.STOP);
         assertThat(verdict(old, "c")).isEqualTo(Verdict.SKIP);
         assertThat(subscriptions.differing("g", "t")).hasSize(2);
+
+        long changes = subscriptions.changes();
+        nowNanos += TimeUnit.SECONDS.toNanos(10);
+
+        assertThat(subscriptions.changes()).as("what ends the cached filters").isGreaterThan(changes);
+        assertThat(verdict(old, "b")).isNotEqualTo(Verdict.STOP);
     }
 
     @Test
