@@ -72,23 +72,25 @@ class WorkCountsTest {
         Thread.sleep(1_000);
         double writes = cluster.metric("raftmq_log_write_seconds_count");
         double logFsyncs = cluster.metric("raftmq_log_fsyncs_total");
-        long start = System.nanoTime();
 
         long uid = cluster.createTopic(topic, 6);
-        for (int partition = 0; partition < 6; partition++) {
-            while (apiOf(cluster.node(1)).leaderOf(uid, partition) < 0) {
-                Thread.sleep(1);
-            }
-        }
 
-        Duration elected = Duration.ofNanos(System.nanoTime() - start);
         awaitReported(uid);
+        // The time since the creation would include the wait for the metadata, which other entries can lengthen.
+        List<Duration> elections = cluster.running().stream()
+                .flatMap(node -> node.view().counters().elections().last().stream())
+                .filter(won -> won.partition().topicUid() == uid)
+                .map(won -> Duration.ofNanos(won.nanos()))
+                .toList();
         double voteFsyncs = cluster.metric("raftmq_log_write_seconds_count")
                 - writes
                 - (cluster.metric("raftmq_log_fsyncs_total") - logFsyncs);
         assertSoftly(softly -> {
             softly.assertThat(voteFsyncs).as("one for each node").isLessThanOrEqualTo(3);
-            softly.assertThat(elected).as("a refused candidate waits 100 ms").isLessThan(Duration.ofMillis(100));
+            softly.assertThat(elections)
+                    .as("a refused candidate waits 100 ms")
+                    .hasSize(6)
+                    .allMatch(time -> time.toMillis() < 100);
         });
         assertThat(partitions(uid)).allSatisfy(partition -> {
             assertThat(partition.term()).isEqualTo(1);
