@@ -79,16 +79,16 @@ final class Origins {
     }
 
     /**
-     * Whether a deleted original already has a dead letter. If another message had borrowed its offset, the letter is at the next
-     * deleted offset that was free.
+     * Whether a deleted original already has a dead letter. If its offset was taken, by another letter or by a retry, the letter is
+     * at the next deleted offset that was free. The offsets before it may have become free since.
      */
     boolean hasLetter(ConsumerGroup group, Origin origin, MessageRecord copy) {
         GroupId partition = origin.partition();
         long deleted = origin.offset() < 0 ? 0 : calls.bounds(partition).getLogStartOffset();
         return LongStream.range(0, Math.min(deleted, MAX_MATCHES))
                 .mapToObj(i -> letterAt(group, partition, (origin.offset() + i) % deleted))
-                .takeWhile(Optional::isPresent)
-                .anyMatch(letter -> isOriginal(partition, origin.offset(), letter.orElseThrow(), copy));
+                .flatMap(Optional::stream)
+                .anyMatch(letter -> isOriginal(partition, origin.offset(), letter, copy));
     }
 
     private Optional<MessageRecord> letterAt(ConsumerGroup group, GroupId partition, long offset) {

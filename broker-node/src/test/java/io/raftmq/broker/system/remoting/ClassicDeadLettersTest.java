@@ -280,6 +280,28 @@ class ClassicDeadLettersTest {
                 .isEqualTo(4);
     }
 
+    /** The retry that the takeover inherited holds the message's offset, so the first letter gets the next one. */
+    @Test
+    void aRepeatedCopyGetsNoSecondLetterAfterItsOwnOffsetHasBecomeFree() throws Exception {
+        orders.create("inherited", 3);
+        try (SimpleConsumer predecessor = orders.consumer("inherited", "inherited")) {
+            predecessor.ack(Orders.lease(predecessor, 3).subList(1, 2));
+        }
+        joinExisting("inherited", true);
+        pull(name);
+        admin.alterTopic(name, 0, TopicSettings.defaults().withRetention(Duration.ofSeconds(1)));
+        Nodes.await("retention", () -> stored(name).isEmpty());
+        Message.Builder copy = ownCopy(MessageIds.ofPlace(uid(name), 0, 0)).body("message 0");
+        send(copy);
+        assertThat(letters()).extracting(DeadLetter::messageId).containsExactly(id(1));
+
+        commit(name, 3);
+        Nodes.await("the inherited retries to be passed on", () -> letters().size() == 1);
+        send(copy);
+
+        assertThat(letters()).extracting(DeadLetter::messageId).containsExactly(id(1));
+    }
+
     @Test
     void skipAndDlqTakeTheClientsMsgIdEvenAfterTheOriginalIsDeleted() throws Exception {
         String msgId = "7F00000100002A9F0000000000000ABC";
@@ -461,9 +483,13 @@ class ClassicDeadLettersTest {
     }
 
     private void join(String group, int messages, boolean readsRetries) throws Exception {
+        orders.create(group, messages);
+        joinExisting(group, readsRetries);
+    }
+
+    private void joinExisting(String group, boolean readsRetries) throws Exception {
         name = group;
         retries = "%RETRY%" + group;
-        orders.create(name, messages);
         // With its leader elected, no send-back has to be repeated.
         orders.create("%DEAD%" + name, 0);
         stored("%DEAD%" + name);
