@@ -2,6 +2,7 @@ package io.raftmq.broker.gateway.remoting.send;
 
 import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.gateway.common.Futures;
+import io.raftmq.broker.gateway.common.LeaderWait;
 import io.raftmq.broker.gateway.common.RetryConflictException;
 import io.raftmq.broker.gateway.common.RetryKeys;
 import io.raftmq.broker.gateway.common.Send;
@@ -127,8 +128,10 @@ final class SendAttempt {
     }
 
     private CompletableFuture<Send.Stored> storeWithKey() {
-        return exchange.onLoop(
-                        context.sender().send(send.with(send.partition(), key), exchange.givenUp(header.bornMs())))
+        // Only the leader that a retry has searched refuses this attempt afterwards, so it must not reach the next one.
+        LeaderWait wait = LeaderWait.unknownDeadlineWhile(this::isWanted);
+        return exchange.onLoop(context.sender()
+                        .send(send.with(send.partition(), key), exchange.givenUp(header.bornMs()), wait))
                 .thenApply(this::answering)
                 .exceptionallyCompose(thrown -> {
                     if (Futures.cause(thrown) instanceof RetryConflictException) {

@@ -1,0 +1,75 @@
+package io.raftmq.broker.system.remoting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftmq.broker.fixture.RemotingProbe;
+import io.raftmq.broker.fixture.SharedCluster;
+import io.raftmq.broker.gateway.remoting.codec.Command;
+import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
+import io.raftmq.client.Admin;
+import io.raftmq.client.TopicSettings;
+import io.raftmq.simulation.Simulation;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A classic send to a topic that stores retries once, whose connection closes while its partition elects a leader. */
+@Tag("cluster")
+class AbandonedAttemptsTest {
+    private static final int SEND = 10;
+    private static final int UNREGISTER = 35;
+
+    @RegisterExtension
+    static final SharedCluster cluster =
+            new SharedCluster(3, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0"));
+
+    /** The former leader may have told the client's retry that there is no copy, and the new one does not know that. */
+    @ParameterizedTest
+    @CsvSource({"false,0", "true,1"})
+    void isDroppedUnlessItsClientHasShutDown(boolean shutsDown, int stored) throws Exception {
+        assumeTrue(Simulation.isActive(), "needs an election that ends after the connection, and within a second");
+        String topic = cluster.name("orders");
+        Admin admin = cluster.client().admin();
+        admin.createTopic(topic, 1, TopicSettings.defaults().withDedupeRetries(true));
+        int leader = cluster.leaderOf(admin.describeTopic(topic).orElseThrow().uid());
+        String gateway = cluster.node(leader % 3 + 1).rocketMqAddress().orElseThrow();
+        try (RemotingProbe staying = new RemotingProbe(gateway, null)) {
+            assertThat(staying.ask(send(topic, 1)).code()).isZero();
+            Thread.sleep(1_000);
+            try (RemotingProbe leaving = new RemotingProbe(gateway, null)) {
+                cluster.abort(leader);
+                leaving.write(leaving.frame(send(topic, 2)));
+                if (shutsDown) {
+                    leaving.write(
+                            leaving.frame(Command.request(UNREGISTER, Map.of("clientID", "c", "producerGroup", "g"))));
+                }
+            }
+            Thread.sleep(2_000);
+
+            assertThat(staying.ask(send(topic, 3)).fields()).containsEntry("queueOffset", "" + (1 + stored));
+        }
+    }
+
+    /** The id has the born time, as that of a first attempt does. */
+    private static Command send(String topic, int number) {
+        long now = System.currentTimeMillis();
+        String id = "%08X%04X".formatted(now % (15 * 60_000), number);
+        return Command.request(
+                        SEND,
+                        Map.of(
+                                "producerGroup",
+                                "g",
+                                "topic",
+                                topic,
+                                "queueId",
+                                "0",
+                                "bornTimestamp",
+                                "" + now,
+                                "properties",
+                                RemotingSamples.properties("UNIQ_KEY", id)))
+                .withBody(new byte[] {1});
+    }
+}
