@@ -70,7 +70,7 @@ final class ClassicQueueHandler implements ApiHandler<ClassicQueueRequest> {
                     .setLockHolder(queue.holder())
                     .setNeedsClientId(ClassicDecider.needsClientId(request, queue, leader.nowMs()))
                     .setDeferred(leader.leader().deferredOffsets().contains(request.getGroup()))
-                    .setDoubted(classic.isDoubted(request, queue))
+                    .setDoubted(classic.isDoubted(request, queue, leader.nowMs()))
                     .build();
         });
     }

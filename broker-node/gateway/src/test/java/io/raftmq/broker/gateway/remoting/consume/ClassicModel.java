@@ -183,13 +183,15 @@ final class ClassicModel {
     }
 
     /**
-     * A known limit: if a recovery loses all of a group's offsets, nothing tells that its filters differed before they became one. Only
+     * A known limit: if a recovery loses all of a group's offsets, nothing tells that its filters differed, or that it had retries. Only
      * a push consumer of a young queue is known to have begun at the start; any other might be given a history that it never wanted.
      */
     private void waiveForgottenSplit() {
         if (kind != Kind.BROADCAST
                 && (kind == Kind.LITE_PULL || queue.start() > 0)
-                && (happened.contains(Action.CHANGE_FILTER) || happened.contains(Action.DEPLOY))
+                && (happened.contains(Action.CHANGE_FILTER)
+                        || happened.contains(Action.DEPLOY)
+                        || (kind == Kind.PUSH && happened.contains(Action.SEND_BACK)))
                 && gateway.filters.size() == 1
                 && queue.committed() < 0) {
             waive(passedOverAtRecovery::contains);
@@ -423,12 +425,16 @@ final class ClassicModel {
         return consumers.stream().mapToInt(consumer -> consumer.moves).sum();
     }
 
-    /** Only one side gets further messages: the others must not need any for the offset to follow. */
+    /**
+     * Only one side gets further messages: the others must not need any for the offset to follow. But a seek forgets what former sides
+     * have finished, and a lite pull consumer that has skipped those messages commits past them only with its next one.
+     */
     private int[] settlingTags() {
+        boolean sought = kind == Kind.LITE_PULL && happened.contains(Action.SEEK);
         return IntStream.concat(
                         IntStream.of(consumers.get(0).filter),
                         consumers.stream()
-                                .filter(consumer -> consumer.hasQueue() && consumer.hidesProgress())
+                                .filter(consumer -> consumer.hasQueue() && (sought || consumer.hidesProgress()))
                                 .mapToInt(consumer -> consumer.filter))
                 .toArray();
     }

@@ -73,10 +73,14 @@ final class ModelDeliveries {
                 .forEach(committed::add);
     }
 
-    /** A lite pull consumer's lower commit counts as a seek, as in RocketMQ, also if it comes from a former owner of the queue. */
-    void mayReturn(long filter, long offset) {
+    /**
+     * A lite pull consumer's lower commit counts as a seek, as in RocketMQ, also if it comes from a former owner of the queue.
+     *
+     * @param groupOffset before the commit, once the last canary has gone; otherwise 0
+     */
+    void mayReturn(long filter, long offset, long groupOffset) {
         long before = Math.max(highest.merge(filter, offset, Math::max), highest.getOrDefault(0L, 0L));
-        if (filter == 0 || offset < before) {
+        if (filter == 0 || offset < Math.max(before, groupOffset)) {
             committed.removeIf(message -> message.offset >= offset);
             committedAtStart.clear();
         }

@@ -155,12 +155,14 @@ final class ModelGateway {
                 .setOffset(offset)
                 .setUnawaited(true)
                 .setFromStart(isRecreated());
+        long before = queue.committed();
         ClassicQueueResponse outcome = call(client, commit);
         if (outcome == null) {
             return;
         }
         if (!client.isPush()) {
-            deliveries.mayReturn(commit.getFilters().getOwn(), offset);
+            deliveries.mayReturn(
+                    commit.getFilters().getOwn(), offset, commit.getFilters().getDeclared() == 0 ? before : 0);
         }
         if (commit.hasFilters()) { // any other may be deferred, and lost with its leader
             deliveries.committed(client, commit.getFilters().getOwn(), Math.min(offset, outcome.getOffset()));

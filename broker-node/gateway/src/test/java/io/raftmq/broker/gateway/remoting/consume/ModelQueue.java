@@ -210,7 +210,7 @@ final class ModelQueue {
                 .setResetPending(queue.resetPending())
                 .setLockHolder(queue.holder())
                 .setNeedsClientId(ClassicDecider.needsClientId(request, queue, partition.now))
-                .setDoubted(classic.isDoubted(request, queue));
+                .setDoubted(classic.isDoubted(request, queue, partition.now));
         classic.reusedFrom(request.getClientId(), queue, partition.now).ifPresent(response::setReusedFrom);
         return response.build();
     }

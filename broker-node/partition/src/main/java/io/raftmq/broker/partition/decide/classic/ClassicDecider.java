@@ -136,7 +136,7 @@ public final class ClassicDecider {
                     queue.marks().withMovedFrom(Math.max(queue.marks().movedFrom(), request.getMovedFrom())));
             queues.store(name, queue, version, now);
         } else if (StaleCommits.isInDoubt(request, queue)) {
-            stale.committed(request, queue);
+            stale.committed(request, queue, now.groupMs());
             OffsetClaim claim =
                     split == null ? OffsetClaim.ofWholeCommit(request, false) : OffsetClaim.ofFilterCommit(request);
             if (rules.verdict(claim, queue, split, now.groupMs()) == Verdict.BEFORE_MOVE) {
@@ -223,11 +223,11 @@ public final class ClassicDecider {
     }
 
     /** Whether an ignored commit is right if the application has polled what its client fetched. */
-    public boolean isDoubted(ClassicQueueRequest request, ClassicQueue outcome) {
+    public boolean isDoubted(ClassicQueueRequest request, ClassicQueue outcome, long groupMs) {
         return StaleCommits.isInDoubt(request, outcome)
                 && !outcome.resetPending()
                 && request.getOffset() > outcome.offset()
-                && stale.isFetched(request);
+                && stale.isFetched(request, outcome, groupMs);
     }
 
     /** A broadcasting client that has never read this queue must begin at its start. */
@@ -354,6 +354,7 @@ public final class ClassicDecider {
                 && ridOfDeleted.getAsBoolean()) {
             startWithPull(fence, offset, version, now);
             commitWithPull(fence, version, now);
+            seekInSplit(fence, offset, now);
         }
         if (lost.arePossible(now.groupMs()) && ridOfDeleted.getAsBoolean()) {
             verifyWithPull(fence, offset, version, now);
@@ -410,13 +411,11 @@ public final class ClassicDecider {
         if (refused == null && queue.marks().movedFrom() > 0 && offset <= applied.head.endOffset()) {
             stale.pulled(name, pull, offset);
             if (!split
-                    && busy == null
                     && offset < queue.offset()
                     && offset >= applied.head.logStart()
                     && !FormerOwners.isUnlisted(Client.of(pull), queue)
                     && !FormerOwners.hasOtherFollowers(Client.of(pull), queue, now.groupMs())) {
-                // Only a seek leads there, which also replaces the position that the client commits.
-                queues.store(name, queue.with(queue.marks().withMovedFrom(0)), 0, now);
+                stale.sought(name, pull, offset); // only a seek leads there
             }
         }
         return refused;
@@ -491,7 +490,7 @@ public final class ClassicDecider {
             return;
         }
         ClassicPull pull = claim.pull();
-        ClassicQueue next = follow(name, pull, formerOwners.refresh(queue, pull.getRecreated(), now.groupMs()), now)
+        ClassicQueue next = follow(name, claim, formerOwners.refresh(queue, pull.getRecreated(), now.groupMs()), now)
                 .resetSeen();
         queues.store(name, split == null ? next : next.with(next.marks().withSplit(true)), 0, now);
         if (split != null) {
@@ -499,15 +498,31 @@ public final class ClassicDecider {
         }
     }
 
-    /** A lite pull consumer that has kept the queue may still commit any position that it had before the reset. */
-    private ClassicQueue follow(String name, ClassicPull pull, ClassicQueue queue, Now now) {
+    /** A lite pull consumer that has kept the queue may still commit any position that it had before the reset, even after a seek. */
+    private ClassicQueue follow(String name, OffsetClaim claim, ClassicQueue queue, Now now) {
+        ClassicPull pull = claim.pull();
         long staleEnd = FormerOwners.staleEnd(Client.of(pull), false, queue, now.groupMs());
-        if (pull.getLite() && pull.getOrigin() == ClassicOrigin.CLASSIC_KEPT && staleEnd > queue.offset()) {
-            stale.moved(name, pull.getFilters().getOwn(), pull.getConnection());
-            queue = queue.with(
-                    queue.marks().withMovedFrom(Math.max(queue.marks().movedFrom(), staleEnd)));
+        if (pull.getLite() && pull.getOrigin() != ClassicOrigin.CLASSIC_CHOSEN && staleEnd > queue.offset()) {
+            queue = stale.doubt(name, pull, claim.offset(), queue, staleEnd);
         }
         return FormerOwners.admit(Client.of(pull), queue);
+    }
+
+    /** The position from before a seek is committed a little longer, and must not count for another filter. */
+    private void seekInSplit(ReadFence fence, long offset, Now now) {
+        String name = fence.getGroup();
+        ClassicPull pull = fence.getClassic();
+        long end = applied.head.endOffset();
+        if (pull.getLite()
+                && pull.getRewinds()
+                && !pull.getBroadcast()
+                && pull.hasFilters()
+                && offset < end
+                && pipeline.refused() == null
+                && pipeline.keepsLedgers()
+                && !queues.isOfOtherKind(name)) {
+            queues.store(name, stale.doubt(name, pull, offset, queues.find(name), end), 0, now);
+        }
     }
 
     /** Gives a group that must read this queue from its start an offset there, as a pending reset if the pull asks for another. In a split topic the first pull sets the start for all filters. */

@@ -6,6 +6,7 @@ import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicPull;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -21,9 +22,18 @@ final class StaleCommits {
 
     private final Map<Sender, History> histories = new HashMap<>();
     private final Map<Reader, Long> pulls = new HashMap<>();
+    private final Map<Reader, Long> seeks = new HashMap<>();
 
-    /** @param client empty for any client */
-    private record Reader(String group, long filter, String client) {}
+    /** @param client an id or a connection; empty for any client */
+    private record Reader(String group, long filter, String client) {
+        /** Without an id, any client's pull counts, since a VIP connection does not pull. Soon after a reset, the id is asked for. */
+        static Reader of(ClassicQueueRequest commit, ClassicQueue queue, long nowMs) {
+            String client = commit.getClientId().isEmpty() && FormerOwners.checksAll(queue, nowMs)
+                    ? commit.getConnection()
+                    : commit.getClientId();
+            return new Reader(commit.getGroup(), commit.getFilters().getOwn(), client);
+        }
+    }
 
     private record Sender(String group, long filter, String connection) {
         static Sender of(ClassicQueueRequest request) {
@@ -46,7 +56,17 @@ final class StaleCommits {
     void moved(String group, long filter, String connection) {
         histories.keySet().removeIf(sender -> sender.group().equals(group));
         pulls.keySet().removeIf(reader -> reader.group().equals(group));
+        seeks.keySet().removeIf(reader -> reader.group().equals(group));
         history(new Sender(group, filter, connection), false);
+    }
+
+    /** The client that pulls from this offset may still commit old positions up to {@code staleEnd}. Returns the queue to store. */
+    ClassicQueue doubt(String group, ClassicPull pull, long offset, ClassicQueue queue, long staleEnd) {
+        moved(group, pull.getFilters().getOwn(), pull.getConnection());
+        if (pull.getRewinds()) {
+            sought(group, pull, offset);
+        }
+        return queue.with(queue.marks().withMovedFrom(Math.max(queue.marks().movedFrom(), staleEnd)));
     }
 
     /** A consumer that begins by asking for the offset has no old one. */
@@ -55,30 +75,49 @@ final class StaleCommits {
     }
 
     void pulled(String group, ClassicPull pull, long offset) {
-        if (pulls.size() >= MAX_ENTRIES) {
-            pulls.clear();
+        note(pulls, group, pull, offset);
+    }
+
+    void sought(String group, ClassicPull pull, long offset) {
+        note(seeks, group, pull, offset);
+    }
+
+    private static void note(Map<Reader, Long> offsets, String group, ClassicPull pull, long offset) {
+        if (offsets.size() >= MAX_ENTRIES) {
+            offsets.clear();
         }
-        pulls.put(new Reader(group, pull.getFilters().getOwn(), ""), offset);
-        pulls.put(new Reader(group, pull.getFilters().getOwn(), pull.getClientId()), offset);
+        for (String client : List.of("", pull.getClientId(), pull.getConnection())) {
+            offsets.put(new Reader(group, pull.getFilters().getOwn(), client), offset);
+        }
     }
 
     /** Whether all messages that the commit would pass have been fetched by its client since the move. */
-    boolean isFetched(ClassicQueueRequest commit) {
-        return commit.getOffset()
-                <= pulls.getOrDefault(
-                        new Reader(commit.getGroup(), commit.getFilters().getOwn(), commit.getClientId()), -1L);
+    boolean isFetched(ClassicQueueRequest commit, ClassicQueue queue, long nowMs) {
+        return commit.getOffset() <= pulls.getOrDefault(Reader.of(commit, queue, nowMs), -1L);
     }
 
-    /** Old commits never fall, never pass the old position, and stop changing once the client has new messages. */
-    void committed(ClassicQueueRequest commit, ClassicQueue queue) {
+    /** A seek leaves one old value. A commit that skips nothing is either that one, or new. */
+    private boolean followsSeek(ClassicQueueRequest commit, ClassicQueue queue, long nowMs) {
+        Long sought = seeks.get(Reader.of(commit, queue, nowMs));
+        return sought != null && commit.getOffset() <= Math.max(sought, queue.offset());
+    }
+
+    /** Old commits never pass the old position, and stop changing once the client has new messages. */
+    void committed(ClassicQueueRequest commit, ClassicQueue queue, long nowMs) {
         History history = history(Sender.of(commit), false);
         long offset = commit.getOffset();
-        if (offset != history.last && offset > queue.offset() && isFetched(commit)) {
+        if (offset != history.last && offset > queue.offset() && isFetched(commit, queue, nowMs)) {
             history.values++;
         }
-        // They do fall after an earlier move, of which a recreated topic or a recovery leaves no trace.
-        boolean fell = offset < history.last && queue.marks().movedFrom() != ResetFollowers.UNBOUNDED;
-        history.current |= fell || offset > queue.marks().movedFrom() || history.values > MAX_OLD_VALUES;
+        // An earlier move or seek can have lowered the old position, so a fall counts as the last old value.
+        // It shows nothing after a recreation or a recovery: the client may still poll messages of the other history.
+        if (offset < history.last && queue.marks().movedFrom() != ResetFollowers.UNBOUNDED) {
+            history.values = Math.max(history.values, MAX_OLD_VALUES);
+            history.current |= offset <= queue.offset();
+        }
+        history.current |= followsSeek(commit, queue, nowMs)
+                || offset > queue.marks().movedFrom()
+                || history.values > MAX_OLD_VALUES;
         history.last = offset;
     }
 

@@ -234,7 +234,10 @@ class ClassicDeciderTest {
         pull("a", 10, 0);
         assertThat(commit(CLASSIC_SEEK, 8)).isEqualTo(1);
 
-        assertThat(commit(CLASSIC_SEEK, 3)).as("old commits never fall").isEqualTo(3);
+        assertThat(commit(CLASSIC_SEEK, 3))
+                .as("may be from an earlier move or seek")
+                .isEqualTo(1);
+        assertThat(commit(CLASSIC_SEEK, 4)).as("no old commit follows a fall").isEqualTo(4);
         failOver();
         assertThat(commit(CLASSIC_SEEK, 8)).isEqualTo(8);
     }
