@@ -549,5 +549,7 @@ final class ClassicModel {
         consumers.forEach(member -> gateway.filters.add(member.filter));
         consumer.owed.removeIf(message -> kind == Kind.BROADCAST || !gateway.filters.contains(message.tag));
         retries.waive(message -> !gateway.filters.contains(message.tag));
+        // A seek counts for the first filter with which the client is known to pull.
+        waive(message -> message.tag == consumer.filter && message.offset < gateway.anonymousSeek(consumer));
     }
 }

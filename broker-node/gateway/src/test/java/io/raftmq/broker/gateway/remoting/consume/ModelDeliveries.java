@@ -31,7 +31,7 @@ final class ModelDeliveries {
     }
 
     /** As in RocketMQ, a member that has lost its queue to another may repeat any message until its own rebalance. */
-    private void excuseOtherOwners(ModelConsumer owner) {
+    void excuseOtherOwners(ModelConsumer owner) {
         committedAtStart.keySet().removeIf(other -> !other.equals(owner) && other.filter == owner.filter);
     }
 

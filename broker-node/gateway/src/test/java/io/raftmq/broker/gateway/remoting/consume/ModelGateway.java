@@ -80,6 +80,7 @@ final class ModelGateway {
     private final ModelQueue queue;
     private final Fault fault;
     private final Map<ModelConsumer, Connection> connections = new HashMap<>();
+    private final Map<ModelConsumer, Long> anonymousSeeks = new HashMap<>();
     private ClosedPositions<Long> closed = new ClosedPositions<>();
     private int ports;
 
@@ -124,6 +125,11 @@ final class ModelGateway {
         connection(client).givenUid = queue.topicUid;
         connection(client).given = queue.end();
         return queue.end();
+    }
+
+    /** The offset of a seek before a heartbeat, until the client pulls with its id; otherwise 0. */
+    long anonymousSeek(ModelConsumer client) {
+        return anonymousSeeks.getOrDefault(client, 0L);
     }
 
     /** Returns whether the client holds the lock afterwards. */
@@ -222,8 +228,16 @@ final class ModelGateway {
                 .setConnection(connection.address)
                 .setClientId(connection.client);
         filters(client).ifPresent(fence::setFilters);
+        if (!connection.client.isEmpty()) {
+            anonymousSeeks.remove(client);
+        } else if (fence.getRewinds()) {
+            anonymousSeeks.put(client, offset);
+        }
         if (fault == Fault.HANDOVER_NOT_AWAITED && fence.hasFilters()) {
             fence.getFiltersBuilder().setCanary(false);
+        }
+        if (commitOffset > 0 && fence.hasFilters()) {
+            deliveries.excuseOtherOwners(client);
         }
         ErrorCode refusal = queue.fetch(fence.build(), offset, fault != Fault.UNMATCHED_NOT_PASSED);
         if (refusal == null) {

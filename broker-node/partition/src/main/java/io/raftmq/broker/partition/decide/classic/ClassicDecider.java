@@ -133,7 +133,7 @@ public final class ClassicDecider {
         if (rules.reportsMove(request)) {
             stale.moved(name, request.getFilters().getOwn(), request.getConnection());
             queue = queue.with(
-                    queue.marks().withMovedFrom(Math.max(queue.marks().movedFrom(), request.getMovedFrom())));
+                    queue.marks().withMovedFrom(Math.max(queue.marks().movedFrom(), StaleCommits.end(request))));
             queues.store(name, queue, version, now);
         } else if (StaleCommits.isInDoubt(request, queue)) {
             stale.committed(request, queue, now.groupMs());

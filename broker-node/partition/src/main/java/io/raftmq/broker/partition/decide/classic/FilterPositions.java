@@ -46,6 +46,9 @@ final class FilterPositions {
     /** The filter of each client that began at its filter's position. Any other may have passed over wanted messages. */
     private final Map<String, Long> readers = new HashMap<>();
 
+    /** Each client's last commit since it took the queue or sought. To repeat it is not a seek. */
+    private final Map<String, Long> commits = new HashMap<>();
+
     /** The filters that have had a position beside canaries. */
     private final Set<Long> sides = new HashSet<>();
 
@@ -62,9 +65,10 @@ final class FilterPositions {
     void follow(ClassicQueue queue) {
         if (queue.resets() != stored.resets()
                 || queue.offset() < stored.offset()
-                || positions.size() + readers.size() + sides.size() > MAX_ENTRIES) {
+                || positions.size() + readers.size() + commits.size() + sides.size() > MAX_ENTRIES) {
             positions.clear();
             readers.clear();
+            commits.clear();
             sides.clear();
         }
         stored = queue;
@@ -138,8 +142,15 @@ final class FilterPositions {
         readers.remove(client);
     }
 
+    void forgetCommit(String client) {
+        commits.remove(client);
+    }
+
     /** Notes a reader's pull. */
     void pulled(ClassicPull pull, long offset, long nowMs) {
+        if (pull.getRewinds() || offset < commits.getOrDefault(pull.getClientId(), 0L)) {
+            forgetCommit(pull.getClientId());
+        }
         Position position = position(pull.getFilters().getOwn());
         position.firstPulled = Math.min(position.firstPulled, offset);
         if (pull.getCommitOffset() > 0 && !pull.getLite()) {
@@ -223,7 +234,9 @@ final class FilterPositions {
     ClassicQueue commit(
             String client, ClassicFilters filters, long offset, ClassicQueue queue, Optional<MessageClass> messages) {
         soleReader = filters.getSplit() || filters.getOthersCount() > 0 ? "" : client;
-        boolean keeps = keepsPosition(filters, offset);
+        boolean repeated = Long.valueOf(offset).equals(commits.put(client, offset));
+        boolean keeps = keepsPosition(filters, offset)
+                || (repeated && filters.getDeclared() != 0 && offset <= of(filters.getOwn()));
         Position position = position(filters.getOwn());
         position.unmatchedFrom = keeps ? unmatchedFrom(filters.getOwn()) : offset;
         position.offset = keeps ? of(filters.getOwn()) : offset;

@@ -101,6 +101,9 @@ public final class SplitGroups {
                 }
             }
             default -> {
+                if (request.getMovedFrom() == 0) {
+                    split.forgetCommit(client);
+                }
                 return pipeline.afterAll(
                         split.view(queue, request.getFilters(), own != 0 && !reader && queue.offset() >= 0));
             }

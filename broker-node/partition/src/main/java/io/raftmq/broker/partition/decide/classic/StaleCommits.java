@@ -53,6 +53,12 @@ final class StaleCommits {
                 && !request.getOnlyIfHolder();
     }
 
+    /** The highest old commit after a reported move. An earlier move in a deleted topic may have left one beyond the client's position. */
+    static long end(ClassicQueueRequest report) {
+        boolean ofDeletedTopic = report.getAction() == ClassicAction.CLASSIC_SEEK && report.getRecreated();
+        return ofDeletedTopic ? ResetFollowers.UNBOUNDED : report.getMovedFrom();
+    }
+
     void moved(String group, long filter, String connection) {
         histories.keySet().removeIf(sender -> sender.group().equals(group));
         pulls.keySet().removeIf(reader -> reader.group().equals(group));

@@ -60,8 +60,17 @@ class FilterPositionsTest {
         assertThat(commit("stable", STABLE, 5))
                 .as("polled under an earlier leader")
                 .isEqualTo(50);
-        positions.pulled(ClassicPull.newBuilder().setFilters(STABLE).build(), 4, 0);
+        positions.pulled(pull().build(), 4, 0);
         assertThat(commit("stable", STABLE, 5)).isEqualTo(5);
+    }
+
+    @Test
+    void aFormerOwnersRepeatedCommitCountsOnlyAfterItsSeek() {
+        commit("stable", STABLE, 10);
+        commit("next", STABLE, 60);
+        assertThat(commit("stable", STABLE, 10)).isEqualTo(60);
+        positions.pulled(pull().setRewinds(true).build(), 10, 0);
+        assertThat(commit("stable", STABLE, 10)).isEqualTo(10);
     }
 
     @Test
@@ -72,6 +81,10 @@ class FilterPositionsTest {
         positions.admit("stable", ClassicFilters.newBuilder().setOwn(3).build(), 10);
         assertThat(positions.of(CANARY.getOwn())).isEqualTo(10);
         assertThat(positions.isReader("canary", CANARY.getOwn())).isFalse();
+    }
+
+    private static ClassicPull.Builder pull() {
+        return ClassicPull.newBuilder().setClientId("stable").setFilters(STABLE);
     }
 
     private long commit(String client, ClassicFilters filters, long offset) {
