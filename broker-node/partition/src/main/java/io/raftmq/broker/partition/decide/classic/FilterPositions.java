@@ -138,6 +138,16 @@ final class FilterPositions {
                         .anyMatch(lock -> !others.contains(readers.getOrDefault(lock.getValue(), 0L)));
     }
 
+    /** Whether an orderly stable member may have fetched a new canary's messages, which a search has since passed for its filter. */
+    boolean mustHandOver(ClassicPull pull, long offset, ClassicQueue live) {
+        ClassicFilters filters = pull.getFilters();
+        return pull.getPrefetched()
+                && filters.getDeclared() != 0
+                && !filters.getCanary()
+                && offset > unmatchedFrom(filters.getOwn())
+                && live.marks().locks().containsValue(pull.getClientId());
+    }
+
     void dismiss(String client) {
         readers.remove(client);
     }

@@ -161,7 +161,8 @@ final class OffsetRules {
             case FILTER_PULL ->
                 !isReader(claim, split)
                         && (split == null
-                                || !split.isAt(claim.filters().getOwn(), claim.offset(), applied.head.logStart()));
+                                || !split.isAt(claim.filters().getOwn(), claim.offset(), applied.head.logStart())
+                                || split.mustHandOver(claim.pull(), claim.offset(), queue));
             case PULL, DETACHED_PULL, OVERWRITE, RESUME -> false;
         };
     }
