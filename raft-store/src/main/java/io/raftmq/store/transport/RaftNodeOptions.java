@@ -320,6 +320,20 @@ public final class RaftNodeOptions extends NodeOptions {
         }
     }
 
+    /** Whether this node leads, and the other voters that seem to be alive are too few. */
+    boolean needsForQuorum(String voter) {
+        ReplicaElections known = elections;
+        return known != null && known.needsForQuorum(voter);
+    }
+
+    /** Steps down if it needs this voter, which has refused its heartbeat. Blocks on the group's lock. */
+    void stepDownWithout(String voter) {
+        ReplicaElections known = elections;
+        if (known != null) {
+            known.stepDownWithout(voter);
+        }
+    }
+
     /** Tells which voters the group has now; they are watched, and stand for election in an order agreed on. */
     public void votersChanged(Collection<PeerId> voters) {
         Node own = node;

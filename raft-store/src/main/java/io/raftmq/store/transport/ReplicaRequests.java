@@ -162,8 +162,17 @@ final class ReplicaRequests<T extends Message> implements RpcProcessor<T> {
 
     /** Whether the response to an append is {@link #notFound}. */
     static boolean isNotFound(Message response) {
+        return hasError(response, RaftError.ENOENT);
+    }
+
+    /** Whether the response to an append is a {@link #refusal} or backpressure. A heartbeat meets no backpressure. */
+    static boolean isBusy(Message response) {
+        return hasError(response, RaftError.EBUSY);
+    }
+
+    private static boolean hasError(Message response, RaftError code) {
         Message error = response instanceof AppendEntriesResponse answer ? answer.getErrorResponse() : response;
-        return error instanceof ErrorResponse why && why.getErrorCode() == RaftError.ENOENT.getNumber();
+        return error instanceof ErrorResponse why && why.getErrorCode() == code.getNumber();
     }
 
     @Override

@@ -140,6 +140,11 @@ final class TransportRpcClient implements RpcClient {
             if (request instanceof InstallSnapshotRequest install && response != null) {
                 heartbeatIfRefused(install, response);
             }
+            if (request instanceof AppendEntriesRequest append
+                    && response != null
+                    && ReplicaRequests.isBusy(response)) {
+                checkQuorumWithout(to, append);
+            }
             if (deposes(request, response)) {
                 completeLater(
                         to, to.electionsLane(), () -> complete(to, endpoint, request, callback, response, failure));
@@ -314,6 +319,20 @@ final class TransportRpcClient implements RpcClient {
             Heartbeats.learnTerm(group, install.getPeerId());
         } else {
             Heartbeats.send(group, install.getPeerId()); // a new replica refuses snapshots until it has had one
+        }
+    }
+
+    /** A voter's node can be healthy while its replica, which has returned empty, refuses this leader. A heartbeat tells. */
+    private void checkQuorumWithout(RaftTransport to, AppendEntriesRequest refused) {
+        RaftNodeOptions node = options;
+        if (node != null && node.needsForQuorum(refused.getPeerId())) {
+            completeLater(to, to.electionsLane(), () -> {
+                if (MessageType.isHeartbeat(refused)) {
+                    node.stepDownWithout(refused.getPeerId());
+                } else {
+                    node.showLeader(refused.getPeerId());
+                }
+            });
         }
     }
 

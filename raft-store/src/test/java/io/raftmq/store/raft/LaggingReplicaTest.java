@@ -158,6 +158,29 @@ class LaggingReplicaTest {
     }
 
     @Test
+    void aLeaderStepsDownIfAVoterThatItNeedsReturnsEmpty() {
+        b.close();
+        c.store().erase(GROUP);
+        c.start(GROUP, Set.of());
+        Cluster.propose(a, GROUP, "never committed");
+
+        Await.until("the leader steps down", () -> !a.group(GROUP).isLeader());
+    }
+
+    @Test
+    void aLeaderStaysWhileAVoterThatItNeedsHasNoRoom() {
+        b.close();
+        long term = a.applier(GROUP).leaderTerm;
+        AtomicInteger refused = new AtomicInteger();
+        c.store().appendGate((group, bytes, committed) -> refused.incrementAndGet() > 5);
+
+        cluster.propose(GROUP, 1, "delayed ");
+
+        assertThat(refused).hasValueGreaterThan(5);
+        assertThat(a.applier(GROUP).leaderTerm).isEqualTo(term);
+    }
+
+    @Test
     void aReplicaThatReturnsEmptyDoesNotElectAStaleVoter() {
         b.close();
         StoreNode d = replace(c, a, b);

@@ -406,6 +406,19 @@ public final class ReplicaElections {
         return !quorum().isMetBy(this::seemsAlive);
     }
 
+    /** @param voter host:port, JRaft's notation */
+    public boolean needsForQuorum(String voter) {
+        Predicate<PeerId> named = peer -> peer.toString().equals(voter);
+        Quorum needed = quorum();
+        return isLeader()
+                && needed.members().stream().anyMatch(named)
+                && !needed.isMetBy(named.negate().and(this::seemsAlive));
+    }
+
+    public void stepDownWithout(String voter) {
+        stepDownIf(own -> needsForQuorum(voter));
+    }
+
     private boolean isMajorityAliveWithoutThis() {
         PeerId self = node.getNodeId().getPeerId();
         return quorum().isMetBy(voter -> !voter.equals(self) && seemsAlive(voter));
