@@ -116,6 +116,7 @@ final class GroupChecks {
         long deleted = plan.has(Feature.RETENTION)
                 ? counts.of(Part.DELETED_BY_RETENTION) + counts.of(Part.UNKNOWN) + counts.of(Part.SKIPPED)
                 : 0;
+        deleted += messages.stream().mapToLong(this::lettersAtOtherOffsets).sum();
         atMost(
                 deleted,
                 "are neither processed nor dead letters",
@@ -252,6 +253,13 @@ final class GroupChecks {
                         || (plan.consumer().isClassic() && plan.has(Feature.TAKEOVER)));
         return ambiguous
                 ? Math.min(deadLetters.getOrDefault(message.body(), 1L), excuses.maxSuccesses(message)) - 1
+                : 0;
+    }
+
+    /** A letter whose original a promotion has lost takes a deleted message's offset, which then counts as dead-lettered. */
+    private long lettersAtOtherOffsets(TrackedMessage message) {
+        return plan.has(Feature.RETENTION) && plan.anyConsumer(ConsumerKind::isClassic) && excuses.mayBeLost(message)
+                ? deadLetters.getOrDefault(message.body(), 0L)
                 : 0;
     }
 
