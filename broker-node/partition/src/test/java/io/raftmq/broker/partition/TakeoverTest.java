@@ -202,6 +202,38 @@ class TakeoverTest {
         assertThat(p.machine.trimmableRaftIndex()).isGreaterThan(p.index);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, -1})
+    void aCopyWithoutAnOffsetOfItsOwnDoesNotHideADeletion(long origin) {
+        p.produce(5);
+        classic(ClassicAction.CLASSIC_OVERWRITE, 0);
+        pull(2);
+        trimAll();
+        encloseAndAdopt(copyOf(1).toBuilder().setDead(true).build());
+
+        encloseAndAdopt(copyOf(origin).toBuilder().setDead(true).build());
+
+        assertThat(LedgerChecks.parts(p.machine, GROUP, p.now))
+                .hasToString("{DEAD_LETTERED=2, DELETED_BY_RETENTION=3}");
+    }
+
+    @Test
+    void aCopyTakesADeletedOffsetIfThereIsNoOther() {
+        p.produce(2);
+        classic(ClassicAction.CLASSIC_OVERWRITE, 0);
+        trimAll();
+
+        encloseAndAdopt(copyOf(-1).toBuilder().setDead(true).build());
+
+        assertThat(p.machine.deadLetters().scan(GROUP, 0, 10)).hasSize(1);
+    }
+
+    private void encloseAndAdopt(AdoptRequest copy) {
+        long offset = p.committed(
+                p.leader.adoption().enclose(copy, TestBatches.plain(1).bytes(), 0, p.now));
+        p.committed(p.leader.adoption().adopt(copy.toBuilder().setOffset(offset).build(), true, 0, p.now));
+    }
+
     @Test
     void aRetryThatNoFetchCanReachIsKeptAsADeadLetter() {
         p.produce(2);

@@ -13,6 +13,8 @@ import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.model.group.CommittedOffset;
 import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;
+import io.raftmq.broker.partition.model.ledger.Disposition;
+import io.raftmq.broker.partition.model.ledger.Ledger;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.query.MessageStories;
@@ -22,6 +24,7 @@ import io.raftmq.client.wire.proto.AdoptRequest;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,7 @@ public final class AdoptionDecider {
 
     private static final int RETRY_MS = 1_000;
     private static final int MAX_PROBES = 1_000;
+    private static final Set<Disposition> CONSUMED = Set.of(Disposition.ACKNOWLEDGED, Disposition.COMMITTED);
 
     private final Pipeline pipeline;
     private final PartitionState applied;
@@ -71,21 +75,45 @@ public final class AdoptionDecider {
      */
     public Decision<Long> enclose(AdoptRequest request, ByteBuffer batch, long version, long nowMs) {
         return ofGroup(request, version, nowMs, DONE, (group, time) -> {
-            long start = applied.head.logStart();
-            long first = request.getOffset() >= 0 ? request.getOffset() : request.getIdLow();
-            for (int i = 0; i < Math.min(start, MAX_PROBES); i++) {
-                long offset = Math.floorMod(first + i, start);
-                if (group.outstanding().within(offset, offset + 1).isEmpty()
-                        && !deadLetters.hasLetter(group, offset)
-                        && enclosing.add(new Slot(group.number(), offset))) {
-                    ProposedEntry entry =
-                            pipeline.append(new Enclose(group.number(), offset, batch), batch.remaining(), time);
-                    entry.whenSettled(outcome -> enclosing.remove(new Slot(group.number(), offset)));
-                    return new Decision.Await<>(entry, offset);
-                }
+            OptionalLong free = freeOffset(group, request.getOffset(), request.getIdLow());
+            if (free.isEmpty()) {
+                return new Decision.Refused<>(ErrorCode.MESSAGE_GONE, "its topic does not hold the original", 0);
             }
-            return new Decision.Refused<>(ErrorCode.MESSAGE_GONE, "its topic does not hold the original", 0);
+            Slot slot = new Slot(group.number(), free.getAsLong());
+            enclosing.add(slot);
+            ProposedEntry entry =
+                    pipeline.append(new Enclose(slot.group(), slot.offset(), batch), batch.remaining(), time);
+            entry.whenSettled(outcome -> enclosing.remove(slot));
+            return new Decision.Await<>(entry, slot.offset());
         });
+    }
+
+    /**
+     * The copy replaces the offset's message in the ledger. A consumed message is preferred, so that no deletion is hidden.
+     *
+     * @param own negative if it is not known
+     */
+    private OptionalLong freeOffset(ConsumerGroup group, long own, long id) {
+        long start = applied.head.logStart();
+        OptionalLong any = OptionalLong.empty();
+        for (int i = 0; i < Math.min(start, MAX_PROBES); i++) {
+            long offset = Math.floorMod((own >= 0 ? own : id) + i, start);
+            if (group.outstanding().within(offset, offset + 1).isEmpty()
+                    && !deadLetters.hasLetter(group, offset)
+                    && !enclosing.contains(new Slot(group.number(), offset))) {
+                if (offset == own || wasConsumed(group, offset)) {
+                    return OptionalLong.of(offset);
+                }
+                any = any.isPresent() ? any : OptionalLong.of(offset);
+            }
+        }
+        return any;
+    }
+
+    private boolean wasConsumed(ConsumerGroup group, long offset) {
+        Ledger ledger = applied.ledgers.of(group);
+        List<Disposition> counted = ledger == null ? List.of() : ledger.dispositionsAt(offset);
+        return !counted.isEmpty() && CONSUMED.containsAll(counted);
     }
 
     /**
