@@ -65,7 +65,7 @@ final class FilterPositions {
     void follow(ClassicQueue queue) {
         if (queue.resets() != stored.resets()
                 || queue.offset() < stored.offset()
-                || positions.size() + readers.size() + commits.size() + sides.size() > MAX_ENTRIES) {
+                || positions.size() + Math.max(readers.size(), commits.size()) + sides.size() > MAX_ENTRIES) {
             positions.clear();
             readers.clear();
             commits.clear();

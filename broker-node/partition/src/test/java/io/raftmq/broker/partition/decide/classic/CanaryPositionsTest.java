@@ -60,6 +60,17 @@ class CanaryPositionsTest {
     }
 
     @Test
+    void aRepeatedCommitIsASeekOnceItsClientHasTakenTheQueueAgain() {
+        consume();
+        finished(alone().setClientId("next").setFilters(STABLE), 80);
+        request("next", ClassicAction.CLASSIC_SEEK, 90);
+        assertThat(request("stable", ClassicAction.CLASSIC_SEEK, 80)).isEqualTo(90);
+
+        request("stable", ClassicAction.CLASSIC_QUERY, 0);
+        assertThat(request("stable", ClassicAction.CLASSIC_SEEK, 80)).isEqualTo(80);
+    }
+
+    @Test
     void nothingIsStoredThatAnOlderNodeCannotRead() {
         partition.featureLevel = FeatureLevel.CANARY_POSITIONS - 1;
         consume();
@@ -76,18 +87,22 @@ class CanaryPositionsTest {
     private void consume() {
         partition.committed(partition.leader.decideProduce(TestBatches.plain(100), partition.now));
         finished(alone().setFilters(STABLE), 10);
-        ClassicQueueRequest commit = ClassicQueueRequest.newBuilder()
+        assertThat(request("stable", ClassicAction.CLASSIC_ADVANCE, 80)).isEqualTo(80);
+        assertThat(partition.machine.groups().committed("g").offset()).isEqualTo(10);
+    }
+
+    /** Returns the position of the stable members. */
+    private long request(String client, ClassicAction action, long offset) {
+        ClassicQueueRequest request = ClassicQueueRequest.newBuilder()
                 .setGroup("g")
-                .setClientId("stable")
-                .setAction(ClassicAction.CLASSIC_ADVANCE)
-                .setOffset(80)
+                .setClientId(client)
+                .setAction(action)
+                .setOffset(offset)
                 .setFilters(STABLE)
                 .build();
-        assertThat(partition
-                        .committed(partition.leader.classic().decide(commit, 1, now()))
-                        .offset())
-                .isEqualTo(80);
-        assertThat(partition.machine.groups().committed("g").offset()).isEqualTo(10);
+        return partition
+                .committed(partition.leader.classic().decide(request, 1, now()))
+                .offset();
     }
 
     private static ClassicPull.Builder alone() {

@@ -83,6 +83,16 @@ class FilterPositionsTest {
         assertThat(positions.isReader("canary", CANARY.getOwn())).isFalse();
     }
 
+    @Test
+    void aThousandReadersKeepTheirPositions() {
+        for (int i = 0; i < 1_000; i++) {
+            positions.admit("stable-" + i, STABLE, 50);
+            commit("stable-" + i, STABLE, 50);
+            positions.follow(queue);
+        }
+        assertThat(positions.isReader("stable-0", STABLE.getOwn())).isTrue();
+    }
+
     private static ClassicPull.Builder pull() {
         return ClassicPull.newBuilder().setClientId("stable").setFilters(STABLE);
     }
