@@ -250,9 +250,8 @@ final class NodeAssembly {
                 network.server().serving()::isCutOff);
         ClusterClock clock = opened.add(new ClusterClock(
                 config.dataDir(),
-                () -> store.medianClockMillis(
-                        meta.image().nodes().values().stream().map(Node::peer).collect(Collectors.toSet()),
-                        System.currentTimeMillis())));
+                nearMs -> store.medianClockMillis(
+                        meta.image().nodes().values().stream().map(Node::peer).collect(Collectors.toSet()), nearMs)));
         clock.start(meta.image().featureLevel() >= FeatureLevel.TIMELINE);
         return new Storage(self, store, timer, meta, metaForwarder, clock);
     }

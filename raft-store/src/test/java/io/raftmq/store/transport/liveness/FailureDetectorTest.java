@@ -172,6 +172,31 @@ class FailureDetectorTest {
         }
     }
 
+    @Test
+    void aSuspectsLastClockDoesNotMakeAMajorityWithAWrongOne() {
+        for (NodeAddress peer : List.of(A, B)) {
+            detector.onUp(peer, 0);
+        }
+        detector.onClock(A, 0, 5_000, 0);
+        detector.onClock(B, 0, 5_000 + DAY, 0);
+        detector.onDown(B);
+
+        assertThat(detector.medianClockMillis(List.of(SELF, A, B), SELF, 5_000 + DAY, 0, 5_000))
+                .isEqualTo(5_000);
+    }
+
+    @Test
+    void suspectsStillOutvoteANodeThatIsCutOff() {
+        for (NodeAddress peer : List.of(A, B)) {
+            detector.onUp(peer, 0);
+            detector.onClock(peer, 0, 5_000, 0);
+            detector.onDown(peer);
+        }
+
+        assertThat(detector.medianClockMillis(List.of(SELF, A, B), SELF, 5_000 + DAY, 0, 5_000))
+                .isEqualTo(5_000);
+    }
+
     /** A busy peer reads its clock late in the round trip, and so seems to be ahead. Timers would fire early by that. */
     @Test
     void aDifferenceThatTheRoundTripCanExplainIsNone() {

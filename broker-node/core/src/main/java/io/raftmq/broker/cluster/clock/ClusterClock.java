@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,13 +25,17 @@ public final class ClusterClock implements AutoCloseable {
     private static final long PRECISION_MS = 500;
 
     private final Path file;
-    private final LongSupplier medianMs;
+    private final LongUnaryOperator medianMs;
     private final EventExecutor thread = new DefaultEventExecutor(new DefaultThreadFactory("node-clock", true));
     private volatile Uptime uptime = Uptime.NONE;
     /** When this node's clock last agreed with the median, by that clock. */
     private volatile long agreedAtMs;
 
-    public ClusterClock(Path directory, LongSupplier medianMs) {
+    /** The last result minus the monotonic clock at that time. */
+    private volatile long baseMs = System.currentTimeMillis() - monotonicMs();
+
+    /** @param medianMs its argument is the time to keep if two halves of the clocks disagree */
+    public ClusterClock(Path directory, LongUnaryOperator medianMs) {
         this.file = directory.resolve(FILE);
         this.medianMs = medianMs;
     }
@@ -55,13 +59,20 @@ public final class ClusterClock implements AutoCloseable {
     public long nowMs() {
         long ownMs = System.currentTimeMillis();
         if (Math.abs(ownMs - agreedAtMs) > PRECISION_MS) {
-            long median = medianMs.getAsLong();
+            long elapsedMs = monotonicMs();
+            long median = medianMs.applyAsLong(baseMs + elapsedMs);
             if (Math.abs(median - ownMs) > PRECISION_MS) {
+                baseMs = median - elapsedMs;
                 return median;
             }
+            baseMs = ownMs - elapsedMs;
             agreedAtMs = ownMs;
         }
         return ownMs;
+    }
+
+    private static long monotonicMs() {
+        return System.nanoTime() / 1_000_000;
     }
 
     public Uptime uptime() {
