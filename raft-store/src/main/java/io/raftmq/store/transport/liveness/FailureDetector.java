@@ -136,8 +136,8 @@ public final class FailureDetector {
 
     /**
      * The median of the wall clocks of {@code voters} now, milliseconds. What peers told is carried on by the monotonic clock and
-     * not by this node's own wall clock, which counts only as one of them: it may have been set since. So may a suspect's clock,
-     * which therefore counts only if the others are no majority.
+     * not by this node's own wall clock, which counts only as one of them: it may have been set since. So may a suspect's clock:
+     * until it is told again, it counts only if the others are no majority.
      *
      * @param ownClockMillis this node's wall clock, which is the answer where no voter's is known
      * @param near of an even number of clocks the two middle ones count, and what lies between them is this if it does
@@ -146,17 +146,17 @@ public final class FailureDetector {
             Collection<NodeAddress> voters, NodeAddress self, long ownClockMillis, long nowNanos, long near) {
         long elapsedMillis = nowNanos / NANOS_A_MILLI;
         List<Long> clocks = new ArrayList<>();
-        List<Long> ofSuspects = new ArrayList<>();
+        List<Long> outdated = new ArrayList<>();
         for (NodeAddress voter : voters) {
             PeerHealth health = peers.get(voter);
             if (voter.equals(self)) {
                 clocks.add(ownClockMillis);
             } else if (health != null && health.hasClock()) {
-                (health.isSuspect() ? ofSuspects : clocks).add(health.clockMillis(elapsedMillis, ownClockMillis));
+                (health.isClockOutdated() ? outdated : clocks).add(health.clockMillis(elapsedMillis, ownClockMillis));
             }
         }
         if (clocks.size() <= voters.size() / 2) {
-            clocks.addAll(ofSuspects);
+            clocks.addAll(outdated);
         }
         if (clocks.isEmpty()) {
             return ownClockMillis;

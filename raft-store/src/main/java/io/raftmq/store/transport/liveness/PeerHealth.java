@@ -14,6 +14,7 @@ final class PeerHealth {
     private long lastTurnNanos;
     private volatile boolean suspect;
     private boolean hasClock;
+    private boolean clockOutdated;
     private long clockBaseMillis;
     private long clockErrorMillis;
     private long clockRoundTripNanos;
@@ -74,6 +75,7 @@ final class PeerHealth {
     void onClock(long roundTripNanos, long baseMillis) {
         if (!hasClock || roundTripNanos <= 2 * clockRoundTripNanos) {
             hasClock = true;
+            clockOutdated = false;
             clockBaseMillis = baseMillis;
             clockErrorMillis = TimeUnit.NANOSECONDS.toMillis(roundTripNanos / 2);
             clockRoundTripNanos = roundTripNanos;
@@ -85,6 +87,11 @@ final class PeerHealth {
 
     boolean hasClock() {
         return hasClock;
+    }
+
+    /** Whether the peer has been suspect since it told its clock. */
+    boolean isClockOutdated() {
+        return clockOutdated;
     }
 
     /**
@@ -100,6 +107,7 @@ final class PeerHealth {
     private boolean become(boolean now) {
         boolean changed = suspect != now;
         suspect = now;
+        clockOutdated |= now;
         return changed;
     }
 }

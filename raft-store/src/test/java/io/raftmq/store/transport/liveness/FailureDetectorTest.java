@@ -183,6 +183,13 @@ class FailureDetectorTest {
 
         assertThat(detector.medianClockMillis(List.of(SELF, A, B), SELF, 5_000 + DAY, 0, 5_000))
                 .isEqualTo(5_000);
+        detector.onUp(B, 0);
+        assertThat(detector.medianClockMillis(List.of(SELF, A, B), SELF, 5_000 + DAY, 0, 5_000))
+                .as("until it tells its clock again")
+                .isEqualTo(5_000);
+        detector.onClock(B, 0, 5_000 + DAY, 0);
+        assertThat(detector.medianClockMillis(List.of(SELF, A, B), SELF, 5_000 + DAY, 0, 5_000))
+                .isEqualTo(5_000 + DAY);
     }
 
     @Test

@@ -166,13 +166,19 @@ final class GroupChecks {
                         message.successes().size() > excuses.maxSuccesses(message) * Math.max(1, maxCopies(message)));
     }
 
-    /** Clocks that are all ahead make a delivery time look past, also for a leader that is elected then and takes the step for an outage. */
+    /**
+     * Clocks that are all ahead make a delivery time look past, also for a leader that is elected then and takes the step for an outage.
+     * A partition that has missed their correction stays ahead while one of two reachable voters has a wrong clock.
+     */
     private boolean metWrongClocks(TrackedMessage message) {
-        return cluster
-                .timeline
-                .during(plan.name(), message.sentAt - CLOCK_STEP_NOTICE_MS, message.dueAt(), Timeline.Effect.FAULT)
-                .stream()
-                .anyMatch(event -> event.name().startsWith(Fault.ALL_CLOCKS_STEP.name()));
+        long from = message.sentAt - CLOCK_STEP_NOTICE_MS;
+        return occurred(Fault.ALL_CLOCKS_STEP, from, message.dueAt())
+                || (occurred(Fault.ALL_CLOCKS_STEP, 0, from) && occurred(Fault.CLOCK_STEP, from, message.dueAt()));
+    }
+
+    private boolean occurred(Fault fault, long from, long to) {
+        return cluster.timeline.during(plan.name(), from, to, Timeline.Effect.FAULT).stream()
+                .anyMatch(event -> event.name().startsWith(fault.name()));
     }
 
     /** No FIFO message is first delivered before its predecessor has been processed. A concurrent classic listener keeps no order. */
