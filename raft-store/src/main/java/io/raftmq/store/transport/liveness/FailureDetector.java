@@ -18,6 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class FailureDetector {
     private static final long NANOS_A_MILLI = 1_000_000;
 
+    private static final long AGREES_MILLIS = 5_000;
+
     /** A change of judgement. */
     public record Change(NodeAddress peer, boolean suspect) {}
 
@@ -137,7 +139,7 @@ public final class FailureDetector {
     /**
      * The median of the wall clocks of {@code voters} now, milliseconds. What peers told is carried on by the monotonic clock and
      * not by this node's own wall clock, which counts only as one of them: it may have been set since. So may a suspect's clock:
-     * until it is told again, it counts only if the others are no majority.
+     * until the next pong, it is left out if the others are a majority and one of them agrees with {@code near}.
      *
      * @param ownClockMillis this node's wall clock, which is the answer where no voter's is known
      * @param near of an even number of clocks the two middle ones count, and what lies between them is this if it does
@@ -155,7 +157,8 @@ public final class FailureDetector {
                 (health.isClockOutdated() ? outdated : clocks).add(health.clockMillis(elapsedMillis, ownClockMillis));
             }
         }
-        if (clocks.size() <= voters.size() / 2) {
+        if (clocks.size() <= voters.size() / 2
+                || clocks.stream().noneMatch(clock -> Math.abs(clock - near) <= AGREES_MILLIS)) {
             clocks.addAll(outdated);
         }
         if (clocks.isEmpty()) {

@@ -193,6 +193,18 @@ class FailureDetectorTest {
     }
 
     @Test
+    void aSuspectsLastClockBreaksATieForAGroupThatHasNoTimeYet() {
+        for (NodeAddress peer : List.of(A, B)) {
+            detector.onUp(peer, 0);
+            detector.onClock(peer, 0, 2 * DAY, 0);
+        }
+        detector.onDown(B);
+
+        assertThat(detector.medianClockMillis(List.of(SELF, A, B), SELF, DAY, 0, 0))
+                .isEqualTo(2 * DAY);
+    }
+
+    @Test
     void suspectsStillOutvoteANodeThatIsCutOff() {
         for (NodeAddress peer : List.of(A, B)) {
             detector.onUp(peer, 0);
@@ -200,8 +212,10 @@ class FailureDetectorTest {
             detector.onDown(peer);
         }
 
-        assertThat(detector.medianClockMillis(List.of(SELF, A, B), SELF, 5_000 + DAY, 0, 5_000))
-                .isEqualTo(5_000);
+        for (long near : List.of(5_000L, 5_000 + DAY)) {
+            assertThat(detector.medianClockMillis(List.of(SELF, A, B), SELF, 5_000 + DAY, 0, near))
+                    .isEqualTo(5_000);
+        }
     }
 
     /** A busy peer reads its clock late in the round trip, and so seems to be ahead. Timers would fire early by that. */
