@@ -9,6 +9,7 @@ import io.raftmq.broker.gateway.remoting.codec.Command;
 import io.raftmq.broker.gateway.remoting.codec.RemotingSamples;
 import io.raftmq.client.Admin;
 import io.raftmq.client.TopicSettings;
+import io.raftmq.simulation.Host;
 import io.raftmq.simulation.Simulation;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -26,27 +27,37 @@ class AbandonedAttemptsTest {
     static final SharedCluster cluster =
             new SharedCluster(3, Map.of("rocketmq.namesrv.port", "0", "rocketmq.broker.port", "0"));
 
-    /** The former leader may have told the client's retry that there is no copy, and the new one does not know that. */
+    /**
+     * The former leader may have told the client's retry that there is no copy, and the new one does not know that. After 130 ms, the
+     * gateway has just begun to wait for its next attempt.
+     */
     @ParameterizedTest
-    @CsvSource({"false,0", "true,1"})
-    void isDroppedUnlessItsClientHasShutDown(boolean shutsDown, int stored) throws Exception {
+    @CsvSource({"false,0,0", "false,130,0", "true,0,1", "true,130,1"})
+    void isDroppedUnlessItsClientHasShutDown(boolean shutsDown, int closesAfterMs, int stored) throws Exception {
         assumeTrue(Simulation.isActive(), "needs an election that ends after the connection, and within a second");
         String topic = cluster.name("orders");
         Admin admin = cluster.client().admin();
         admin.createTopic(topic, 1, TopicSettings.defaults().withDedupeRetries(true));
         int leader = cluster.leaderOf(admin.describeTopic(topic).orElseThrow().uid());
-        String gateway = cluster.node(leader % 3 + 1).rocketMqAddress().orElseThrow();
+        int survivor = leader % 3 + 1;
+        Host other = cluster.host(survivor % 3 + 1);
+        String gateway = cluster.node(survivor).rocketMqAddress().orElseThrow();
         try (RemotingProbe staying = new RemotingProbe(gateway, null)) {
             assertThat(staying.ask(send(topic, 1)).code()).isZero();
             Thread.sleep(1_000);
             try (RemotingProbe leaving = new RemotingProbe(gateway, null)) {
+                // An election can take less time than the abort.
+                cluster.host(survivor).cutOff(other);
                 cluster.abort(leader);
                 leaving.write(leaving.frame(send(topic, 2)));
                 if (shutsDown) {
                     leaving.write(
                             leaving.frame(Command.request(UNREGISTER, Map.of("clientID", "c", "producerGroup", "g"))));
                 }
+                Thread.sleep(closesAfterMs);
             }
+            Thread.sleep(1); // for the gateway to read the close
+            cluster.host(survivor).reconnect(other);
             Thread.sleep(2_000);
 
             assertThat(staying.ask(send(topic, 3)).fields()).containsEntry("queueOffset", "" + (1 + stored));

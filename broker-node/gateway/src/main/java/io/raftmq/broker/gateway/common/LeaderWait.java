@@ -2,7 +2,6 @@ package io.raftmq.broker.gateway.common;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /** How long one send waits for its partition to have a leader. Owned by the event loop of its queue. */
 public final class LeaderWait {
@@ -21,37 +20,35 @@ public final class LeaderWait {
     private final long startNanos = System.nanoTime();
     private final long allowedNanos;
     private final boolean movable;
-    private final BooleanSupplier wanted;
 
     /** Counted from the start. */
     private long leaderlessFromNanos = Long.MAX_VALUE;
 
-    private LeaderWait(long remainingMs, boolean movable, BooleanSupplier wanted) {
+    private volatile boolean leaderLost;
+
+    private LeaderWait(long remainingMs, boolean movable) {
         this.allowedNanos = TimeUnit.MILLISECONDS.toNanos(Math.min(remainingMs, LONGEST.toMillis()) - RESPONSE_MS);
         this.movable = movable;
-        this.wanted = wanted;
     }
 
     /** For a client that has a timeout and does not tell it. */
     public static LeaderWait unknownDeadline() {
-        return unknownDeadlineWhile(() -> true);
-    }
-
-    /** The same, but a send that is no longer {@code wanted} waits only for a first leader. That is asked on any thread. */
-    public static LeaderWait unknownDeadlineWhile(BooleanSupplier wanted) {
-        return new LeaderWait(0, false, wanted);
+        return new LeaderWait(0, false);
     }
 
     /** @param movable whether the caller tries another partition, which it can unless the send may have been stored */
     public static LeaderWait until(long remainingMs, boolean movable) {
-        return new LeaderWait(remainingMs, movable, () -> true);
+        return new LeaderWait(remainingMs, movable);
+    }
+
+    /** Whether the send has had to look for a leader, other than a new partition's first. From any thread. */
+    public boolean hasLostLeader() {
+        return leaderLost;
     }
 
     /** Records that the partition has had no leader since that time, and returns whether the send has waited long enough. */
     boolean isOver(long leaderlessSinceNanos, boolean firstElection, boolean mayBeStored) {
-        if (!firstElection && !wanted.getAsBoolean()) {
-            return true;
-        }
+        leaderLost = !firstElection;
         leaderlessFromNanos = Math.min(leaderlessFromNanos, Math.max(0, leaderlessSinceNanos - startNanos));
         long elapsed = System.nanoTime() - startNanos;
         return elapsed - leaderlessFromNanos >= (firstElection ? FIRST_ELECTION : ELECTION).toNanos()

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -128,10 +129,11 @@ final class SendAttempt {
     }
 
     private CompletableFuture<Send.Stored> storeWithKey() {
+        LeaderWait wait = LeaderWait.unknownDeadline();
+        BooleanSupplier timedOut = exchange.givenUp(header.bornMs());
         // Only the leader that a retry has searched refuses this attempt afterwards, so it must not reach the next one.
-        LeaderWait wait = LeaderWait.unknownDeadlineWhile(this::isWanted);
-        return exchange.onLoop(context.sender()
-                        .send(send.with(send.partition(), key), exchange.givenUp(header.bornMs()), wait))
+        BooleanSupplier givenUp = () -> timedOut.getAsBoolean() || (wait.hasLostLeader() && !isWanted());
+        return exchange.onLoop(context.sender().send(send.with(send.partition(), key), givenUp, wait))
                 .thenApply(this::answering)
                 .exceptionallyCompose(thrown -> {
                     if (Futures.cause(thrown) instanceof RetryConflictException) {
