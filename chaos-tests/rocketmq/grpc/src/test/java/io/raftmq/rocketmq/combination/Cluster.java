@@ -32,6 +32,7 @@ final class Cluster implements AutoCloseable {
     private final Map<Integer, Duration> clockErrors = new ConcurrentHashMap<>();
 
     private volatile Site site;
+    private int storeOutages;
 
     Cluster(Plan plan, Timeline timeline, Path dir) throws Exception {
         this.plan = plan;
@@ -115,6 +116,18 @@ final class Cluster implements AutoCloseable {
                 broker;
                 raft) {
             site.close();
+        }
+    }
+
+    /** Outages may overlap. */
+    synchronized void failStore() throws IOException {
+        storeOutages++;
+        store.fail();
+    }
+
+    synchronized void restoreStore() throws IOException {
+        if (--storeOutages == 0) {
+            store.restore();
         }
     }
 

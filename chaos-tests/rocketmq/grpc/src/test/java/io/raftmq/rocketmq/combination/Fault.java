@@ -79,8 +79,8 @@ enum Fault {
             case LINK_CUT -> cut(host, List.of(Plan.pick(others, random)));
             case ISOLATION -> cut(host, others);
             case STORE_OUTAGE -> {
-                cluster.store.fail();
-                yield cluster.store::restore;
+                cluster.failStore();
+                yield cluster::restoreStore;
             }
             case LOW_DISK -> {
                 Path dir = cluster.broker.directory().resolve("n" + node);

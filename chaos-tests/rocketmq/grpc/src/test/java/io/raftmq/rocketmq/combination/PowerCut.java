@@ -19,6 +19,8 @@ record PowerCut(Cluster cluster, List<Integer> nodes) {
     void strike(Random random) throws Exception {
         nodes.forEach(node -> cluster.broker.host(node).slowFsync(Duration.ofMillis(20 + random.nextInt(200))));
         Thread.sleep(300 + random.nextInt(400));
+        // A leader's fsync may end after the cut. It must not then write to the store what its copied disk lacks.
+        cluster.failStore();
         nodes.forEach(node -> cluster.broker.host(node).powerOff());
         nodes.forEach(cluster.raft::powerCut);
         int unsynced = 0;
@@ -29,6 +31,7 @@ record PowerCut(Cluster cluster, List<Integer> nodes) {
         cluster.serving.removeAll(nodes);
         nodes.forEach(node -> cluster.broker.host(node).slowFsync(Duration.ZERO));
         cluster.broker.kill(ids());
+        cluster.restoreStore();
     }
 
     void restart() throws IOException {
