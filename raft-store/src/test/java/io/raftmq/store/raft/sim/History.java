@@ -677,7 +677,9 @@ final class History {
     String describe() {
         StringBuilder text = new StringBuilder(group.describe());
         text.append("\n  possible voters ").append(possibleVoters);
-        NodeManager.getInstance().getNodesByGroupId(id.toString()).forEach(node -> text.append(jraftState(node)));
+        // A node that shuts down locks this list while it holds the lock that describe takes.
+        List.copyOf(NodeManager.getInstance().getNodesByGroupId(id.toString()))
+                .forEach(node -> text.append(jraftState(node)));
         return text.toString();
     }
 
