@@ -11,13 +11,15 @@ import io.raftmq.client.Admin;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.simulation.Host;
 import io.raftmq.simulation.Simulation;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A classic send to a topic that stores retries once, whose connection closes while its partition elects a leader. */
+/** A classic send to a topic that stores retries once, whose connection closes before it is stored. */
 @Tag("cluster")
 class AbandonedAttemptsTest {
     private static final int SEND = 10;
@@ -61,6 +63,38 @@ class AbandonedAttemptsTest {
             Thread.sleep(2_000);
 
             assertThat(staying.ask(send(topic, 3)).fields()).containsEntry("queueOffset", "" + (1 + stored));
+        }
+    }
+
+    /** The client may have crashed, and then does not retry. */
+    @Test
+    void isStoredIfTheLeaderStays() throws Exception {
+        assumeTrue(Simulation.isActive(), "a node that seems paused drops the send");
+        String topic = cluster.name("orders");
+        Admin admin = cluster.client().admin();
+        admin.createTopic(topic, 1, TopicSettings.defaults().withDedupeRetries(true));
+        int leader = cluster.leaderOf(admin.describeTopic(topic).orElseThrow().uid());
+        String gateway = cluster.node(leader).rocketMqAddress().orElseThrow();
+        try (RemotingProbe staying = new RemotingProbe(gateway, null)) {
+            assertThat(staying.ask(send(topic, 1)).code()).isZero();
+            Thread.sleep(1_000);
+            try (RemotingProbe leaving = new RemotingProbe(gateway, null)) {
+                // The last send waits for the one in flight, and so reaches the leader after the close.
+                slowFsync(Duration.ofMillis(20));
+                leaving.write(leaving.frame(send(topic, 2)));
+                Thread.sleep(1);
+                leaving.write(leaving.frame(send(topic, 3)));
+            }
+            slowFsync(Duration.ZERO);
+            Thread.sleep(1_000);
+
+            assertThat(staying.ask(send(topic, 4)).fields()).containsEntry("queueOffset", "3");
+        }
+    }
+
+    private static void slowFsync(Duration extra) {
+        for (int node = 1; node <= 3; node++) {
+            cluster.host(node).slowFsync(extra);
         }
     }
 
