@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -149,13 +150,24 @@ abstract class DeliveryContract {
     @ParameterizedTest
     @MethodSource("libraries")
     void aFilterInAnotherSpellingIsTheSameFilter(Library library) throws Exception {
-        List<String> second = new CopyOnWriteArrayList<>();
-        start(library, "paid || refunded");
-        start(library, group, topic, "refunded||paid", body -> second.add(body) && processed.add(body));
-        await("the second member gets a share", () -> {
-            expect(send(topic, "refunded"));
-            return !second.isEmpty();
+        // A member that keeps up may get every message, so the first one is busy until the second has got one.
+        CompletableFuture<Boolean> shared = new CompletableFuture<>();
+        start(library, group, topic, "paid || refunded", body -> shared.join() && processed.add(body));
+        start(library, group, topic, "refunded||paid", body -> {
+            shared.complete(true);
+            return processed.add(body);
         });
+        List<String> sent = new ArrayList<>();
+        try {
+            await("the second member gets a share", () -> {
+                sent.addAll(send(topic, "refunded"));
+                Thread.sleep(500);
+                return shared.isDone();
+            });
+        } finally {
+            shared.complete(true);
+        }
+        expect(sent);
         if (site.isRaftMq()) {
             assertThat(site.nativeClient()
                             .admin()
