@@ -229,13 +229,15 @@ class WorkCountsTest {
     @Order(Integer.MAX_VALUE) // the cluster's timeouts stay longer afterwards
     void aNodeWhoseMetadataLagsRefusesARouteBeforeTheClientGivesUp() throws Exception {
         cluster.createTopic(topic, 1);
-        int slow = cluster.metaLeader() % 3 + 1;
         Thread.sleep(1_000);
+        int leader = cluster.metaLeader();
+        int slow = leader % 3 + 1;
         try (RemotingProbe client =
                 new RemotingProbe(rocketMqOf(cluster.node(slow)).nameServerAddress(), null)) {
             cluster.host(slow).slowFsync(Duration.ofMillis(2_900));
             try (ClassicMember member = new ClassicMember(cluster.node(slow % 3 + 1), "a", group, topic).join()) {
-                Thread.sleep(200); // the group's registration waits for that disk
+                Nodes.await("the group's registration", () -> knowsGroup(leader));
+                assertThat(knowsGroup(slow)).as("it waits for that disk").isFalse();
                 long start = System.nanoTime();
                 Command route = client.ask(new RemotingRequests("later", group, "a", 1).of(ROUTE));
 
@@ -245,6 +247,10 @@ class WorkCountsTest {
         } finally {
             cluster.host(slow).heal();
         }
+    }
+
+    private boolean knowsGroup(int node) {
+        return apiOf(cluster.node(node)).image().group(group).isPresent();
     }
 
     private static void commitEveryFiveSeconds(ClassicMember member, long offset, int times) throws Exception {
