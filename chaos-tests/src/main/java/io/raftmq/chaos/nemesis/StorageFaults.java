@@ -7,6 +7,7 @@ import io.raftmq.chaos.nemesis.Traffic.Marked;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -62,10 +63,13 @@ final class StorageFaults {
             SealedSegments segments =
                     new SealedSegments(cluster.layout().node(node).data());
             List<String> flipped = List.of();
-            while (flipped.isEmpty() && !candidates.isEmpty()) {
-                Marked message = candidates.remove(0);
-                corrupted.put(node, message);
+            for (Iterator<Marked> untouched = candidates.iterator(); flipped.isEmpty() && untouched.hasNext(); ) {
+                Marked message = untouched.next();
                 flipped = segments.corrupt(message);
+                if (!flipped.isEmpty()) {
+                    untouched.remove();
+                    corrupted.put(node, message);
+                }
             }
             fault.prove(!flipped.isEmpty(), "node " + node + ", " + partition.group() + ": bit flipped in " + flipped);
         }
@@ -76,7 +80,7 @@ final class StorageFaults {
         fault.prove(true, "both have returned their messages as leaders since").end();
     }
 
-    /** From the first half of the log, which has long been sealed. */
+    /** From the first half of the log, which is sealed unless a relocation has just moved it. */
     private List<Marked> candidates(BulkPartition partition, Random random) {
         List<Marked> preloaded = traffic.preloaded(partition.number());
         List<Marked> candidates = new ArrayList<>();

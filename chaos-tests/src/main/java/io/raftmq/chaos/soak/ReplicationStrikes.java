@@ -5,6 +5,7 @@ import io.raftmq.chaos.checker.ReplicaChecker;
 import io.raftmq.chaos.cluster.ProcessCluster;
 import io.raftmq.chaos.history.History;
 import io.raftmq.chaos.nemesis.Blow;
+import io.raftmq.chaos.nemesis.FaultKind;
 import io.raftmq.chaos.nemesis.Impairments;
 import io.raftmq.chaos.nemesis.ReplicationNemesis;
 import io.raftmq.chaos.nemesis.Schedule;
@@ -13,8 +14,10 @@ import io.raftmq.chaos.workload.BulkWorkload;
 import io.raftmq.chaos.workload.Workload;
 import io.raftmq.client.RaftMqClient;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The replication faults of one round, with the cluster's health recorded throughout. */
@@ -29,6 +32,9 @@ final class ReplicationStrikes implements AutoCloseable {
             "state.check.interval", "5s",
             "partition.keep-departed", "0s",
             "partition.rebuild-after", "10s");
+
+    /** A kind of fault that is never proven must not keep the round from ending. */
+    private static final int MAX_MAKE_UP_STRIKES = 3;
 
     private final int clusterSize;
     private final History history;
@@ -49,18 +55,39 @@ final class ReplicationStrikes implements AutoCloseable {
         watch.start();
     }
 
-    /** Strikes until the plan's number of faults is proven or its time is over; a strike that has begun is finished. */
+    /**
+     * Strikes until the plan's number of faults is proven or its time is over; a strike that has begun is finished. Then it makes up
+     * for the kinds that were drawn but never proven, such as a corruption that found no sealed segment.
+     */
     void run(RoundPlan plan, Consumer<String> progress) {
         Schedule schedule = new Schedule(plan.seed(), plan.faults(), clusterSize);
         long end = System.nanoTime() + plan.length().toNanos();
+        Set<FaultKind> drawn = EnumSet.noneOf(FaultKind.class);
         while (proven() < plan.maxStrikes() && System.nanoTime() - end < 0) {
             Strike strike = schedule.next();
-            progress.accept("strike " + strike.number() + ": " + strike.kind().text());
-            nemesis.strike(strike, blow -> {
-                blows.add(blow);
-                progress.accept(describe(blow));
-            });
+            drawn.add(strike.kind());
+            strike("strike " + strike.number(), strike, progress);
         }
+        for (FaultKind kind : drawn) {
+            Schedule again = new Schedule(plan.seed() + 1, List.of(kind), clusterSize);
+            for (int i = 0; i < MAX_MAKE_UP_STRIKES && !isProven(kind) && System.nanoTime() - end < 0; i++) {
+                strike("make-up strike", again.next(), progress);
+            }
+        }
+    }
+
+    private void strike(String name, Strike strike, Consumer<String> progress) {
+        progress.accept(name + ": " + strike.kind().text());
+        nemesis.strike(strike, blow -> {
+            blows.add(blow);
+            progress.accept(describe(blow));
+        });
+    }
+
+    private boolean isProven(FaultKind kind) {
+        return blows.stream()
+                .anyMatch(
+                        blow -> blow.strike().kind() == kind && blow.evidence().proven());
     }
 
     private long proven() {
