@@ -621,9 +621,11 @@ public final class ClassicDecider {
         ConsumerGroup group = opener.find(fence.getGroup());
         ClassicQueue queue = queues.latest(group);
         boolean deferrable = group != null && !pull.hasFilters() && mayDefer(group, queue);
+        // A first pull or a lock has just been stored, and must not hold back the first offset.
+        boolean first = !pull.hasFilters() && queue.offset() == CommittedOffset.NONE;
         if (deferrable
                 ? pull.getCommitOffset() > queue.offset()
-                : group == null || now.groupMs() - group.committedMs() >= DeferredOffsets.INTERVAL_MS) {
+                : first || group == null || now.groupMs() - group.committedMs() >= DeferredOffsets.INTERVAL_MS) {
             ClassicQueueRequest.Builder commit = ClassicQueueRequest.newBuilder()
                     .setGroup(fence.getGroup())
                     .setClientId(pull.getClientId())

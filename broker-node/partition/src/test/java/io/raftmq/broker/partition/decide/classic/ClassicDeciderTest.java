@@ -360,6 +360,17 @@ class ClassicDeciderTest {
     }
 
     @Test
+    void aFirstOffsetIsStoredEvenRightAfterTheFirstPull() {
+        assertThat(awaitsFirstPull(0)).isTrue();
+        p.commitAll();
+        p.now += 500;
+        pull("a", 3, 2);
+
+        failOver();
+        assertThat(commit(CLASSIC_QUERY, 0)).isEqualTo(2);
+    }
+
+    @Test
     void orderlyPullsCommitOnceASecond() {
         lock("a");
         p.now += 1_000;
