@@ -4,6 +4,7 @@ import io.raftmq.rocketmq.combination.Timeline.Effect;
 import io.raftmq.rocketmq.combination.Timeline.Event;
 import io.raftmq.rocketmq.combination.TrackedMessage.Delivery;
 import io.raftmq.rocketmq.combination.TrackedMessage.Kind;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -15,6 +16,8 @@ record Excuses(Timeline timeline, Workload workload) {
     private static final long ACK_MS = 1_000;
     /** A commit is periodic, and waits for earlier messages that fail. */
     private static final long COMMIT_MS = 4_000;
+
+    private static final long SAME_PULL_MS = 100;
 
     /** Until then a classic client commits only with its pulls, and so only in queues that have had a message for it. */
     private static final long FIRST_PERIODIC_COMMIT_MS = 10_000;
@@ -107,9 +110,22 @@ record Excuses(Timeline timeline, Workload workload) {
                 classic ? during(time, Timeline.NEVER, Effect.DISASTER).stream() : Stream.empty());
     }
 
+    /** When a classic group has surely committed in each queue. The pull that follows the first delivery carries no offset yet. */
+    long firstCommit(List<TrackedMessage> messages) {
+        long[] times = messages.stream()
+                .flatMap(message -> message.deliveries.stream().limit(1))
+                .mapToLong(Delivery::time)
+                .sorted()
+                .toArray();
+        long first = times.length == 0 ? 0 : times[0];
+        return Arrays.stream(times)
+                .filter(time -> workload.plan.partitions() == 1 && time > first + SAME_PULL_MS)
+                .map(time -> time + COMMIT_MS)
+                .reduce(first + FIRST_PERIODIC_COMMIT_MS, Math::min);
+    }
+
     /** The ledger has no record of a message if its leader changed before the first commit, or if a reset ended among its neighbors. */
-    boolean mayBeUnknown(TrackedMessage message, long firstDelivery) {
-        long firstCommit = firstDelivery + (workload.plan.partitions() > 1 ? FIRST_PERIODIC_COMMIT_MS : COMMIT_MS);
+    boolean mayBeUnknown(TrackedMessage message, long firstCommit) {
         return (workload.plan.consumer().isClassic()
                         && message.sentAt < firstCommit
                         && !during(message.sentAt, firstCommit, Effect.FAULT, Effect.PLANNED)

@@ -217,11 +217,7 @@ final class GroupChecks {
         require(
                 least <= counts.total() && counts.total() <= most,
                 "the ledger's total should be from " + least + " to " + most + ": " + counts);
-        long firstDelivery = messages.stream()
-                .flatMap(message -> message.deliveries.stream())
-                .mapToLong(Delivery::time)
-                .min()
-                .orElse(0);
+        long firstCommit = excuses.firstCommit(messages);
         for (Part part : Part.values()) {
             long bound = copies(message -> switch (part) {
                 case ACKNOWLEDGED ->
@@ -234,7 +230,7 @@ final class GroupChecks {
                 case DELETED_BY_RETENTION -> plan.has(Feature.RETENTION);
                 // A reset to the earliest message passes the retries that have outlived their retention.
                 case SKIPPED -> plan.has(Feature.RETENTION) && plan.has(Feature.RESET);
-                case UNKNOWN -> excuses.mayBeUnknown(message, firstDelivery);
+                case UNKNOWN -> excuses.mayBeUnknown(message, firstCommit);
                 default -> false;
             });
             if (part == Part.DEAD_LETTERED) {
