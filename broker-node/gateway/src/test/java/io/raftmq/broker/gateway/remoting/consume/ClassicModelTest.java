@@ -140,6 +140,16 @@ class ClassicModelTest {
         assertHolds(Kind.ORDERLY, history);
     }
 
+    @Test
+    void aCanaryDoesNotWaitForMessagesThatARecoveryHasLost() {
+        assertHolds(
+                Kind.LITE_PULL,
+                parse(
+                        "WORK 0 27; PRODUCE 0 110; PRODUCE 0 186; PRODUCE 1 96; PRODUCE 1 104; PRODUCE 1 87; PRODUCE 0 221;"
+                                + " USE_LAGGING_GATEWAY 0 198; PRODUCE 2 110; WORK 0 236; RECOVER 1 165; PRODUCE 0 61; DEPLOY 1 65;"
+                                + " WORK 0 233"));
+    }
+
     private static List<Event> parse(String events) {
         return Stream.of(events.split("; "))
                 .map(event -> event.split(" "))

@@ -360,7 +360,8 @@ public final class ClassicDecider {
             verifyWithPull(fence, offset, version, now);
         }
         splits.rewind(fence, offset, now);
-        prefetches.pulled(fence.getGroup(), pull, offset, now.leadingMs());
+        // After a recovery it may be beyond the end, and a canary must not wait for the lost messages.
+        prefetches.pulled(fence.getGroup(), pull, Math.min(offset, applied.head.endOffset()), now.leadingMs());
         List<UnsearchedRange> searches = splits.dueSearches(fence, offset, now);
         boolean first = isFirstPull(fence) && ridOfDeleted.getAsBoolean();
         return new Arrival(searches, first ? storeFirstPull(fence, offset, version, now) : null);
