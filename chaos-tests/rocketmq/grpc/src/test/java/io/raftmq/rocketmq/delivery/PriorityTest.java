@@ -56,7 +56,9 @@ class PriorityTest {
         String group = Site.name("workers");
         List<String> got = new CopyOnWriteArrayList<>();
         Member member = new Member(site.declare(group, 1), Map.of(topic, "*"), Site.name("member"), body -> {
-            UtilAll.sleep(2);
+            // The queues notice the resume up to 500 ms apart.
+            // A faster listener would make room for further receives meanwhile.
+            UtilAll.sleep(20);
             return got.add(body);
         });
         try (var unused = library.start(site, member)) {
