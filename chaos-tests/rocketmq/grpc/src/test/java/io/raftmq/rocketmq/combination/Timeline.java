@@ -66,6 +66,11 @@ final class Timeline {
         }
     }
 
+    /** Records an event that takes no time. */
+    void mark(String name, String workload, Effect effect) {
+        events.add(new Event(name, workload, effect, now(), now()));
+    }
+
     /** The events with these effects that concern a workload and overlap a span of time. */
     List<Event> during(String workload, long from, long to, Effect... effects) {
         return events.stream()

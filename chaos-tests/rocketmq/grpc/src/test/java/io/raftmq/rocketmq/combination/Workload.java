@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** One topic and its consumer group, with the changes that the group goes through. */
 final class Workload implements AutoCloseable {
@@ -30,6 +31,11 @@ final class Workload implements AutoCloseable {
     private final LiteMembers liteMembers;
     /** By their filters. */
     private final Map<String, AutoCloseable> members = new LinkedHashMap<>();
+    /**
+     * A queue-bound member waits for the sessions of classic members, which a new metadata leader renews. So its takeover, which moves
+     * it back to their retries, can come long after its start.
+     */
+    private final AtomicBoolean awaitsTakeover = new AtomicBoolean();
 
     private ConsumerKind consumer;
     private boolean sideBySide;
@@ -115,6 +121,7 @@ final class Workload implements AutoCloseable {
     }
 
     private void takeOver() throws Exception {
+        awaitsTakeover.set(consumer.isClassic());
         consumer = plan.successor();
         replaceMembers("takeover by " + consumer);
     }
@@ -178,11 +185,12 @@ final class Workload implements AutoCloseable {
     private void addMember(String filter) throws Exception {
         ConsumerKind kind = consumer;
         timeline.within(90, () -> {
-            Member member = new Member(
-                    group,
-                    Map.of(plan.name(), filter),
-                    Site.name("client"),
-                    body -> traffic.deliver(body, kind, message -> !canary.reserves(message)));
+            Member member = new Member(group, Map.of(plan.name(), filter), Site.name("client"), body -> {
+                if (kind == ConsumerKind.QUEUE_BOUND && awaitsTakeover.getAndSet(false)) {
+                    timeline.mark("first delivery after the takeover", plan.name(), Effect.REBALANCE);
+                }
+                return traffic.deliver(body, kind, message -> !canary.reserves(message));
+            });
             members.put(filter, kind.start(cluster.site(), member, random));
         });
     }
