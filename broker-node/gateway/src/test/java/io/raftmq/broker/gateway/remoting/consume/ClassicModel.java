@@ -499,6 +499,7 @@ final class ClassicModel {
     private void trim(long offset) {
         if (offset < queue.end()) {
             queue.trimBefore(offset);
+            gateway.deliveries.trimmed(queue.start());
             waive(message -> message.offset < queue.start());
         }
     }

@@ -86,6 +86,11 @@ final class ModelDeliveries {
         }
     }
 
+    /** Retention has deleted the messages before this offset, so no repeat can reach them. */
+    void trimmed(long start) {
+        newest.values().removeIf(message -> message.offset < start);
+    }
+
     /** Nothing below the group's offset is delivered again, so a key must not be left at an older message. */
     void checkOrder(long groupOffset) {
         newest.forEach((key, message) -> {
