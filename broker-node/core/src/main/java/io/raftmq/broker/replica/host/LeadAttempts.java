@@ -1,10 +1,12 @@
 package io.raftmq.broker.replica.host;
 
+import io.raftmq.meta.placement.LeaderBalance.Transfer;
 import io.raftmq.store.GroupId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * When a partition's lead may be handed to the node that should have it. A transfer that nobody takes stops the partition
@@ -15,15 +17,15 @@ import java.util.function.Predicate;
 final class LeadAttempts {
     private static final Duration REST = Duration.ofSeconds(1);
     private static final Duration AGAIN_AFTER = Duration.ofMinutes(5);
-    private static final long NONE = 0;
 
     /**
      * A lead, and the last attempt to hand it over.
      *
      * @param sinceNanos when this node was first seen to have it
-     * @param registration of the node it was offered to; {@link #NONE} = not tried yet
+     * @param tried null if there was none
      */
-    private record Lead(long term, long sinceNanos, long registration, long triedNanos) {}
+    private record Lead(
+            long term, long sinceNanos, @Nullable Transfer tried, long triedNanos) {}
 
     private final Map<GroupId, Lead> leads = new HashMap<>();
 
@@ -31,24 +33,23 @@ final class LeadAttempts {
      * Whether to hand it over now; if so, that counts as an attempt.
      *
      * @param term in which this node leads it
-     * @param registration the preferred node's, above 0; it rises whenever that node starts
      */
-    boolean begin(GroupId id, long term, long registration, long nowNanos) {
+    boolean begin(Transfer transfer, long term, long nowNanos) {
+        GroupId id = transfer.group();
         Lead lead = leads.get(id);
         if (lead == null || lead.term != term) {
             leads.put(
                     id,
                     lead == null
-                            ? new Lead(term, nowNanos, NONE, nowNanos)
-                            : new Lead(term, nowNanos, lead.registration, lead.triedNanos));
+                            ? new Lead(term, nowNanos, null, nowNanos)
+                            : new Lead(term, nowNanos, lead.tried, lead.triedNanos));
             return false;
         }
-        boolean triedSoonBefore =
-                lead.registration == registration && nowNanos - lead.triedNanos < AGAIN_AFTER.toNanos();
+        boolean triedSoonBefore = transfer.equals(lead.tried) && nowNanos - lead.triedNanos < AGAIN_AFTER.toNanos();
         if (nowNanos - lead.sinceNanos < REST.toNanos() || triedSoonBefore) {
             return false;
         }
-        leads.put(id, new Lead(term, lead.sinceNanos, registration, nowNanos));
+        leads.put(id, new Lead(term, lead.sinceNanos, transfer, nowNanos));
         return true;
     }
 

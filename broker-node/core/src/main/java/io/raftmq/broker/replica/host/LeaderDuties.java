@@ -129,7 +129,7 @@ final class LeaderDuties {
                     && group.isLeader()
                     && group.lag(transfer.to()).map(lag -> lag <= TRANSFER_LAG).orElse(false)
                     && group.hasSteadyDisk(transfer.to())
-                    && attempts.begin(transfer.group(), runtime.status().servingTerm(), transfer.registration(), now)) {
+                    && attempts.begin(transfer, runtime.status().servingTerm(), now)) {
                 runtime.handOver(transfer.to());
                 round.add(transfer.group());
             }

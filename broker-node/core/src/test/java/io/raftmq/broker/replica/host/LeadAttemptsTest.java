@@ -2,7 +2,9 @@ package io.raftmq.broker.replica.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftmq.meta.placement.LeaderBalance.Transfer;
 import io.raftmq.store.GroupId;
+import io.raftmq.store.PeerAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +14,17 @@ class LeadAttemptsTest {
     private final LeadAttempts attempts = new LeadAttempts();
 
     private boolean begin(long term, long registration, Duration at) {
-        return attempts.begin(ID, term, registration, at.toNanos());
+        return attempts.begin(new Transfer(ID, new PeerAddress("a", 1, 0), registration), term, at.toNanos());
+    }
+
+    @Test
+    void aTransferToOneNodeDoesNotDelayOneToAnotherWithTheSameEpoch() {
+        begin(3, 1, Duration.ZERO);
+        assertThat(begin(3, 1, Duration.ofSeconds(2))).isTrue();
+
+        Transfer other = new Transfer(ID, new PeerAddress("b", 1, 0), 1);
+        assertThat(attempts.begin(other, 5, Duration.ofSeconds(10).toNanos())).isFalse();
+        assertThat(attempts.begin(other, 5, Duration.ofSeconds(12).toNanos())).isTrue();
     }
 
     @Test
