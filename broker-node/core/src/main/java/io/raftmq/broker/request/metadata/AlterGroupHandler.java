@@ -8,9 +8,13 @@ import io.raftmq.client.wire.proto.AlterGroupRequest;
 /** ALTER_GROUP: where consumers create no groups, setting a value creates the group even if the value is the default. */
 final class AlterGroupHandler implements ApiHandler<AlterGroupRequest> {
     private final ApiHandler<AlterGroupRequest> metadata;
+    private final ApiHandler<AlterGroupRequest> spreading;
     private final LiveSettings settings;
 
-    AlterGroupHandler(ApiHandler<AlterGroupRequest> metadata, LiveSettings settings) {
+    /** @param spreading responds once the other nodes have the change too */
+    AlterGroupHandler(
+            ApiHandler<AlterGroupRequest> metadata, ApiHandler<AlterGroupRequest> spreading, LiveSettings settings) {
+        this.spreading = spreading;
         this.metadata = metadata;
         this.settings = settings;
     }
@@ -19,6 +23,7 @@ final class AlterGroupHandler implements ApiHandler<AlterGroupRequest> {
     public void handle(Call call, AlterGroupRequest request) {
         boolean creates =
                 !settings.current().autoCreatesGroups() && !request.getChange().hasPaused();
-        metadata.handle(call, creates ? request.toBuilder().setDeclare(true).build() : request);
+        ApiHandler<AlterGroupRequest> next = request.getChange().hasCanaryProperty() ? spreading : metadata;
+        next.handle(call, creates ? request.toBuilder().setDeclare(true).build() : request);
     }
 }

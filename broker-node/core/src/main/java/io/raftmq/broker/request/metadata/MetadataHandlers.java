@@ -3,6 +3,7 @@ package io.raftmq.broker.request.metadata;
 import com.google.protobuf.Message;
 import io.raftmq.broker.access.Access;
 import io.raftmq.broker.cluster.MetadataForwarder;
+import io.raftmq.broker.cluster.MetadataSpread;
 import io.raftmq.broker.request.common.ApiTable;
 import io.raftmq.broker.request.common.GroupGate;
 import io.raftmq.broker.request.common.NodeServices;
@@ -10,6 +11,8 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.RegisterClassicGroupRequest;
 import io.raftmq.client.wire.proto.SubscribeRequest;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Registers the APIs that read or change the cluster's metadata. */
 public final class MetadataHandlers {
@@ -24,9 +27,18 @@ public final class MetadataHandlers {
                 gate.before(
                         new MetadataGroupHandler<>(ApiKey.REGISTER_CLASSIC_GROUP, forwarder),
                         RegisterClassicGroupRequest::getGroup));
+        // A node that lacks a canary property would let a canary skip the messages of the stable members.
+        Supplier<CompletableFuture<?>> spread = () -> CompletableFuture.allOf(
+                access.newest(),
+                MetadataSpread.toOthers(
+                        node.links(), node.meta().image(), node.config().nodeId()));
         table.put(
                 ApiKey.ALTER_GROUP,
-                new AlterGroupHandler(new MetadataGroupHandler<>(ApiKey.ALTER_GROUP, forwarder), node.settings()));
+                new AlterGroupHandler(
+                        new MetadataGroupHandler<>(ApiKey.ALTER_GROUP, forwarder),
+                        new MetadataGroupHandler<>(ApiKey.ALTER_GROUP, forwarder, spread),
+                        node.settings()));
+        table.put(ApiKey.COPY_GROUP, new MetadataGroupHandler<>(ApiKey.COPY_GROUP, forwarder, spread));
         table.put(
                 ApiKey.SUBSCRIBE,
                 gate.before(

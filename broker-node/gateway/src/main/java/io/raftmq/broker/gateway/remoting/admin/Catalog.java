@@ -1,6 +1,7 @@
 package io.raftmq.broker.gateway.remoting.admin;
 
 import io.raftmq.broker.access.Access;
+import io.raftmq.broker.cluster.MetadataSpread;
 import io.raftmq.broker.gateway.common.Futures;
 import io.raftmq.broker.gateway.common.TopicNames;
 import io.raftmq.broker.gateway.remoting.codec.ClientKind;
@@ -10,28 +11,18 @@ import io.raftmq.broker.gateway.remoting.codec.ResponseCode;
 import io.raftmq.broker.gateway.remoting.context.GatewayContext;
 import io.raftmq.broker.gateway.remoting.route.Routes;
 import io.raftmq.broker.gateway.remoting.session.Exchange;
-import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.SystemTopic;
-import io.raftmq.client.wire.proto.MetadataRequest;
 import io.raftmq.meta.model.MetadataImage;
 import io.raftmq.meta.model.Topic;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** The topics and groups that a user may see, under the names that RocketMQ clients use. */
 final class Catalog {
-    /**
-     * Well below the 3 s that clients wait for a change. A node that is creating a topic's replica applies the next change only after
-     * up to seven fsyncs.
-     */
-    private static final Duration SPREAD_WAIT = Duration.ofSeconds(1);
-
     private final GatewayContext context;
 
     Catalog(GatewayContext context) {
@@ -51,19 +42,10 @@ final class Catalog {
      * writes back a stale route undoes the last change.
      */
     CompletableFuture<MetadataImage> catchUpEverywhere(Exchange exchange) {
-        MetadataRequest lookUp =
-                MetadataRequest.newBuilder().addTopics(TopicNames.AUTO_CREATE).build();
-        CompletableFuture<?>[] calls = exchange.image().nodes().values().stream()
-                .filter(node -> node.alive()
-                        && node.client().port() != 0
-                        && node.id() != context.node().config().nodeId())
-                .map(node -> context.node()
-                        .links()
-                        .call(node.client().host(), node.client().port(), ApiKey.METADATA, lookUp, SPREAD_WAIT))
-                .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture<Boolean> others = CompletableFuture.allOf(calls)
-                .handle((done, thrown) -> thrown == null)
-                .completeOnTimeout(false, SPREAD_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<Boolean> others = MetadataSpread.toOthers(
+                context.node().links(),
+                exchange.image(),
+                context.node().config().nodeId());
         return catchUp(exchange).thenCombine(exchange.onLoop(others), (image, caughtUp) -> image);
     }
 
