@@ -36,53 +36,53 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- One fixed timestamp: the same sources give the same jars, byte for byte. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
 
     <!-- The versions of everything, in one place. -->
     <jmh.version>1.37</jmh.version>
     <jraft.version>1.4.1</jraft.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <aws-lightweight.version>0.1.24</aws-lightweight.version>
-    <micrometer.version>1.17.4</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
-    <lz4.version>1.14.1</lz4.version>
-    <zstd.version>1.6.0-1</zstd.version>
-    <grpc.version>1.85.1</grpc.version>
+    <jackson.version>2.23.1</jackson.version>
+    <lz4.version>1.17.1</lz4.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <jte.version>3.2.5</jte.version>
     <uplot.version>1.6.30</uplot.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring.version>6.2.19</spring.version>
     <jna.version>5.19.1</jna.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
 
-    <junit.version>5.14.1</junit.version>
-    <selenium.version>4.53.0</selenium.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <junit.version>6.1.3</junit.version>
+    <selenium.version>4.55.0</selenium.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <assertj.version>3.27.7</assertj.version>
-    <rocketmq-proto.version>2.1.2</rocketmq-proto.version>
+    <rocketmq-proto.version>2.2.0</rocketmq-proto.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.9.1</asm.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
+    <japicmp.version>1.1.0</japicmp.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <spotless.version>3.11.0</spotless.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <spotless.version>3.12.0</spotless.version>
     <palantir.version>2.103.0</palantir.version>
-    <jacoco.version>0.8.15</jacoco.version>
-    <surefire.version>3.6.1</surefire.version>
+    <jacoco.version>0.8.16</jacoco.version>
+    <surefire.version>3.7.0</surefire.version>
 
     <!-- RocksDB and Netty open JDK internals only where these flags let them. The metaspace size spares the full collections of
          class loading, and without performance data no collection waits for the disk. Both would pause the nodes under test. -->
-    <test.jvm.flags>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:-UsePerfData -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dio.netty.leakDetection.level=simple -Dcom.google.protobuf.use_unsafe_pre22_gencode=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.jvm.flags>
+    <test.jvm.flags>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:-UsePerfData -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dio.netty.leakDetection.level=simple -Dcom.google.protobuf.use_unsafe_pre22_gencode=true --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.flags>
     <!-- A test that hangs is stopped, with every thread's stack printed; a module whose tests cannot even be stopped, too. -->
     <test.limits>
       junit.jupiter.execution.timeout.default=5 m
@@ -345,7 +345,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.50.0</version>
+        <version>2.54.0</version>
       </dependency>
       <dependency>
         <groupId>gg.jte</groupId>
@@ -379,7 +379,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
       </dependency>
     </dependencies>
@@ -396,34 +396,33 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
-            <release>17</release>
             <showWarnings>true</showWarnings>
             <fork>false</fork>
           </configuration>
@@ -476,7 +475,7 @@
           <!-- Run by deploy/dist, for the libraries that applications use. -->
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
-          <version>2.9.1</version>
+          <version>2.9.3</version>
           <configuration>
             <skip>${sbom.skip}</skip>
             <outputFormat>json</outputFormat>
@@ -487,9 +486,9 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
             <sourceDirectories>
               <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
             </sourceDirectories>
@@ -577,7 +576,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.8.0</version>
             <executions>
               <execution>
                 <id>rules</id>
@@ -587,10 +586,10 @@
                 <configuration>
                   <rules>
                     <requireMavenVersion>
-                      <version>[3.8,)</version>
+                      <version>[3.10,)</version>
                     </requireMavenVersion>
                     <requireJavaVersion>
-                      <version>[17,)</version>
+                      <version>[25,)</version>
                     </requireJavaVersion>
                     <dependencyConvergence />
                     <bannedDependencies>

@@ -51,7 +51,7 @@
         <!-- The agent is on the boot class path. It must not hide other versions of ASM, and cannot see JUnit. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.6.2</version>
         <executions>
           <execution>
             <goals>

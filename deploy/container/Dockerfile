@@ -6,7 +6,7 @@
 # That is a single node for this machine, with its console at http://127.0.0.1:9713/; compose.yaml has three. Nobody has to
 # log in, so read docs/operations/security.md before you publish a port on another address.
 # Nothing is compiled here, so that the image holds exactly the jars that were tested.
-ARG BASE=eclipse-temurin:17-jre
+ARG BASE=eclipse-temurin:25-jre
 FROM $BASE
 
 RUN groupadd --system --gid 9710 raftmq && useradd --system --uid 9710 --gid raftmq --home-dir /var/lib/raftmq raftmq \

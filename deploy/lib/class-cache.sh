@@ -47,8 +47,7 @@ use_class_archive() {
   # Replaces the final "-cp PATH". On the command line the list would push the arguments beyond what process listings show.
   export CLASSPATH=$jars${JVM[${#JVM[@]} - 1]#"$RAFTMQ_LIB/*"}
   # The JVM ignores an archive that does not match its checksum, the jars or the JDK.
-  JVM=("${JVM[@]:0:${#JVM[@]}-2}" "-XX:SharedArchiveFile=$CLASS_ARCHIVE" -Xshare:auto -XX:+VerifySharedSpaces '-Xlog:cds*=off')
-  if [ "${JAVA_FEATURE:-17}" -ge 25 ]; then JVM+=('-Xlog:aot*=off'); fi
+  JVM=("${JVM[@]:0:${#JVM[@]}-2}" "-XX:SharedArchiveFile=$CLASS_ARCHIVE" -Xshare:auto -XX:+VerifySharedSpaces '-Xlog:cds*=off,aot*=off')
 }
 
 # usage: can_build_class_archive KIND

@@ -25,13 +25,13 @@ fail() {
   exit "${2:-1}"
 }
 
-# Sets JAVA to a Java of at least version 17, and JAVA_FEATURE and JAVA_LIBC to its version and C library if those are known.
+# Sets JAVA to a Java of at least version 25, and JAVA_FEATURE and JAVA_LIBC to its version and C library if those are known.
 find_java() {
   if [ -n "${JAVA_HOME:-}" ]; then
     JAVA=$JAVA_HOME/bin/java
     [ -x "$JAVA" ] || fail "JAVA_HOME is $JAVA_HOME, but there is no bin/java in it"
   else
-    JAVA=$(command -v java) || fail "no java on the PATH: install JDK 17 (Debian: openjdk-17-jdk-headless) or set JAVA_HOME"
+    JAVA=$(command -v java) || fail "no java on the PATH: install JDK 25 or set JAVA_HOME"
   fi
   # The release file is read instead of starting a JVM for a tenth of a second only to ask its version.
   local home release
@@ -40,7 +40,7 @@ find_java() {
   [ -r "$release" ] || return 0
   JAVA_FEATURE=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$release")
   JAVA_LIBC=$(sed -n 's/^LIBC="\(.*\)"/\1/p' "$release")
-  [ "${JAVA_FEATURE:-17}" -ge 17 ] || fail "$JAVA is Java $JAVA_FEATURE; RaftMQ needs 17 or newer"
+  [ "${JAVA_FEATURE:-25}" -ge 25 ] || fail "$JAVA is Java $JAVA_FEATURE; RaftMQ needs 25 or newer"
 }
 
 # Whether the jars are there and no source, template or resource is newer than the stamp that the build leaves. Takes milliseconds.
@@ -59,7 +59,7 @@ ensure_built() {
     return
   fi
   is_built && return
-  command -v mvn >/dev/null || fail "the jars must be built and there is no mvn on the PATH: install Maven 3.8 or newer"
+  command -v mvn >/dev/null || fail "the jars must be built and there is no mvn on the PATH: install Maven 3.10 or newer"
   echo "Building RaftMQ (the first time takes some minutes, mostly downloads) ..." >&2
   # Deleted first: a node that runs keeps the jars it has open, where writing into them would crash it.
   rm -f "$DEPLOY_DIR"/target/built "$DEPLOY_DIR"/target/lib/*.jar "$DEPLOY_DIR"/target/suite/*.jar

@@ -15,6 +15,7 @@
   <description>The sources and tests of spring-boot-application, with Spring Boot 4. That module lints them.</description>
 
   <properties>
+    <java.version>25</java.version>
     <maven.install.skip>true</maven.install.skip>
   </properties>
 

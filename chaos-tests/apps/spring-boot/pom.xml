@@ -15,9 +15,10 @@
   <description>An application that uses the starter, with Spring Boot's managed versions. application-tests checks its formatting.</description>
 
   <properties>
+    <java.version>25</java.version>
     <maven.install.skip>true</maven.install.skip>
     <!-- The same as in the root POM. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
   </properties>
 
   <dependencies>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.3.13</version>
+    <version>3.5.16</version>
     <relativePath />
   </parent>
   <groupId>io.raftmq</groupId>
@@ -16,9 +16,10 @@
   <description>What the Spring Boot applications need to be tested against a cluster. rocketmq-tests checks their formatting.</description>
 
   <properties>
+    <java.version>25</java.version>
     <maven.install.skip>true</maven.install.skip>
     <!-- The same as in the root POM. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
   </properties>
 
   <dependencyManagement>

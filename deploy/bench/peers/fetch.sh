@@ -26,7 +26,7 @@ compile() {
   stamp=$(for dir in "${@:3}"; do cat "$SRC/$dir"/*.java; done | cksum)
   [ "$(cat "$classes/.done" 2>/dev/null)" != "$stamp" ] || return 0
   rm -rf "$classes"
-  javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -source 17 -target 17 -proc:none -Xlint:none -nowarn -d "$classes" -cp "$2" "$SRC/$3"/*.java
+  javac -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -proc:none -Xlint:none -nowarn -d "$classes" -cp "$2" "$SRC/$3"/*.java
   echo "$stamp" >"$classes/.done"
 }
 

@@ -5,6 +5,7 @@ import io.raftmq.simulation.scheduler.Jdk;
 import io.raftmq.simulation.scheduler.Replaces;
 import io.raftmq.simulation.scheduler.Scheduler;
 import java.lang.management.RuntimeMXBean;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,11 @@ public final class Processes {
             Jdk.park(false, 5_000_000);
         }
         return !child.isAlive();
+    }
+
+    @Replaces("java/lang/Process")
+    public static boolean waitFor(Process child, Duration timeout) {
+        return waitFor(child, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
     }
 
     @Replaces("java/lang/Runtime")

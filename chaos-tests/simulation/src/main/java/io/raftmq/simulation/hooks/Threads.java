@@ -5,6 +5,8 @@ import io.raftmq.simulation.scheduler.Machine;
 import io.raftmq.simulation.scheduler.Replaces;
 import io.raftmq.simulation.scheduler.Scheduler;
 import io.raftmq.simulation.scheduler.Task;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** Starts, exits, interrupts and waits of threads. */
@@ -85,6 +87,13 @@ public final class Threads {
     }
 
     @Replaces(THREAD)
+    public static void sleep(Duration duration) throws InterruptedException {
+        if (!duration.isNegative()) {
+            sleep(TimeUnit.MILLISECONDS.convert(duration), duration.toNanosPart() % 1_000_000);
+        }
+    }
+
+    @Replaces(THREAD)
     public static void yield() {
         Task task = Scheduler.current();
         if (task == null) {
@@ -124,9 +133,9 @@ public final class Threads {
 
     /** The id is part of a thread's random numbers, and real ids depend on when the JVM starts its own threads. */
     @Replaces(value = THREAD, in = "java/util/concurrent/ThreadLocalRandom")
-    public static long getId(Thread thread) {
+    public static long threadId(Thread thread) {
         Task task = Scheduler.current();
-        return task == null ? thread.getId() : task.id;
+        return task == null ? thread.threadId() : task.id;
     }
 
     @Replaces(THREAD)

@@ -8,8 +8,7 @@ import java.io.IOException;
 
 /** Replaces the JDK's native reads and writes on sockets. None blocks: the JDK then polls, also for a blocking socket. */
 public final class SocketData {
-    static final String DISPATCHER = "sun/nio/ch/SocketDispatcher";
-    static final String FILES = "sun/nio/ch/FileDispatcherImpl";
+    private static final String DISPATCHER = "sun/nio/ch/SocketDispatcher";
 
     /** A struct iovec is an address and a length. */
     private static final long IOVEC_BYTES = 2L * Long.BYTES;
@@ -22,7 +21,7 @@ public final class SocketData {
 
     /** Makes {@code FileChannel.transferTo} use ordinary writes. */
     public static void disableSendfile() {
-        Jdk.overwrite(Jdk.field("sun.nio.ch.FileChannelImpl", "transferSupported"), false);
+        Jdk.overwrite(Jdk.field("sun.nio.ch.FileChannelImpl", "transferToDirectNotSupported"), true);
     }
 
     @Replaces(DISPATCHER)
@@ -38,15 +37,15 @@ public final class SocketData {
         return transferAll(vector, count, (memory, length) -> read0(socket, memory, length));
     }
 
-    @Replaces(value = FILES, in = DISPATCHER)
+    @Replaces(DISPATCHER)
     public static int write0(FileDescriptor socket, long memory, int length) throws IOException {
         Endpoint endpoint = Sockets.endpoint(socket);
         return endpoint == null
-                ? (int) Jdk.callNative("FileDispatcherImpl", "write0", socket, memory, length)
+                ? (int) Jdk.callNative("SocketDispatcher", "write0", socket, memory, length)
                 : endpoint.write(memory, length);
     }
 
-    @Replaces(value = FILES, in = DISPATCHER)
+    @Replaces(DISPATCHER)
     public static long writev0(FileDescriptor socket, long vector, int count) throws IOException {
         return transferAll(vector, count, (memory, length) -> write0(socket, memory, length));
     }

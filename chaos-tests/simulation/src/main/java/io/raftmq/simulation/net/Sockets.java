@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Sockets {
     private static final String NET = "sun/nio/ch/Net";
+    private static final String DISPATCHER = "sun/nio/ch/UnixDispatcher";
     private static final int SHUT_RD = 0;
     private static final int SHUT_WR = 1;
 
@@ -144,23 +145,23 @@ public final class Sockets {
     }
 
     /** The first step of closing a socket on which another thread waits. */
-    @Replaces(value = SocketData.FILES, in = SocketData.DISPATCHER)
+    @Replaces(DISPATCHER)
     public static void preClose0(FileDescriptor socket) throws IOException {
         Endpoint endpoint = endpoint(socket);
         if (endpoint == null) {
-            Jdk.callNative("FileDispatcherImpl", "preClose0", socket);
+            Jdk.callNative("UnixDispatcher", "preClose0", socket);
         } else {
             PORTS.release(endpoint);
             endpoint.close();
         }
     }
 
-    @Replaces(value = SocketData.FILES, in = SocketData.DISPATCHER)
+    @Replaces(DISPATCHER)
     public static void close0(FileDescriptor socket) throws IOException {
         if (endpoint(socket) != null) {
             preClose0(socket);
             OPEN.remove(Jdk.number(socket));
         }
-        Jdk.callNative("FileDispatcherImpl", "close0", socket);
+        Jdk.callNative("UnixDispatcher", "close0", socket);
     }
 }

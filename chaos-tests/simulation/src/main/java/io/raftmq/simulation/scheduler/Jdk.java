@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import sun.misc.Unsafe;
 
-/** Real waits and access to the internals of JDK 17. The agent opens the packages that this needs. */
+/** Real waits and access to the internals of JDK 25. The agent opens the packages that this needs. */
 public final class Jdk {
     /** A simulated thread may hold the monitor of System.err. */
     static final PrintStream STANDARD_ERROR =

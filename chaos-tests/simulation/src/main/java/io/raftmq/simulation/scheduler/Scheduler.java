@@ -61,7 +61,7 @@ public final class Scheduler {
 
     /** Returns the calling thread to real time. It takes the turn with it, so all simulated threads stop. */
     public static void leave() {
-        TASKS.remove(require().thread.getId());
+        TASKS.remove(require().thread.threadId());
         running = null;
     }
 
@@ -94,7 +94,7 @@ public final class Scheduler {
     }
 
     public static @Nullable Task taskOf(Thread thread) {
-        return TASKS.get(thread.getId());
+        return TASKS.get(thread.threadId());
     }
 
     /** Adds a thread that is about to start. */
@@ -106,12 +106,12 @@ public final class Scheduler {
 
     private static Task register(Thread thread, Machine machine) {
         Task task = new Task(thread, ++lastId, machine);
-        TASKS.put(thread.getId(), task);
+        TASKS.put(thread.threadId(), task);
         return task;
     }
 
     public static void exit(Task task) {
-        TASKS.remove(task.thread.getId());
+        TASKS.remove(task.thread.threadId());
         task.joiners.wakeAll();
         exiting = task.thread;
         passTurn();

@@ -34,7 +34,7 @@ public final class Watchdog implements Runnable {
     public static void start() {
         Watchdog watchdog = new Watchdog();
         // Loading these classes later would change the identity hash codes that simulated threads get.
-        ManagementFactory.getThreadMXBean().getThreadInfo(Thread.currentThread().getId(), 1);
+        ManagementFactory.getThreadMXBean().getThreadInfo(Thread.currentThread().threadId(), 1);
         Thread thread = new Thread(watchdog, "simulation-watchdog");
         thread.setDaemon(true);
         thread.start();
@@ -76,7 +76,7 @@ public final class Watchdog implements Runnable {
 
     /** A thread that computes is judged by its CPU time, since a busy host may give it little. */
     private void measure(long now, @Nullable Task task) {
-        long cpu = task == null ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(task.thread.getId());
+        long cpu = task == null ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(task.thread.threadId());
         boolean stalled = now == lastNow && task == lastTask && now != Scheduler.ORIGIN;
         idleTicks = stalled && cpu == lastCpu ? idleTicks + 1 : 0;
         busyNanos = stalled ? busyNanos + cpu - lastCpu : 0;
@@ -91,7 +91,7 @@ public final class Watchdog implements Runnable {
         }
         long owner = info(task).getLockOwnerId();
         for (Task other : Scheduler.tasks()) {
-            if (other.thread.getId() == owner) {
+            if (other.thread.threadId() == owner) {
                 return other.thread.getState() != Thread.State.RUNNABLE;
             }
         }
@@ -107,7 +107,7 @@ public final class Watchdog implements Runnable {
     }
 
     private static ThreadInfo info(Task task) {
-        return ManagementFactory.getThreadMXBean().getThreadInfo(task.thread.getId());
+        return ManagementFactory.getThreadMXBean().getThreadInfo(task.thread.threadId());
     }
 
     private static void evict(Task task) {
