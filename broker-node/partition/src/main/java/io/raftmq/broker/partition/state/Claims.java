@@ -78,23 +78,25 @@ public final class Claims {
 
     void apply(ClaimRecord record, Changes changes) {
         changed = true;
-        if (record instanceof PackClaim pack) {
-            put(pack.key(), pack.claim(), true);
-            if (packed == null || !packed.add(pack)) {
-                changes.claimPut(pack.key(), pack.claim(), 0);
-            }
-        } else if (record instanceof PutClaim put) {
-            put(put.key(), put.claim(), put.replacedMs() == 0);
-            changes.claimPut(put.key(), put.claim(), unpack(put.key()) ? 0 : put.replacedMs());
-        } else if (record instanceof DropClaims drop) {
-            for (Due gone : drop.claims()) {
-                table.remove(gone.key());
-                if (!unpack(gone.key())) {
-                    changes.claimDropped(gone);
+        switch (record) {
+            case PackClaim pack -> {
+                put(pack.key(), pack.claim(), true);
+                if (packed == null || !packed.add(pack)) {
+                    changes.claimPut(pack.key(), pack.claim(), 0);
                 }
             }
-        } else {
-            throw PartitionState.noReplayFor(record);
+            case PutClaim put -> {
+                put(put.key(), put.claim(), put.replacedMs() == 0);
+                changes.claimPut(put.key(), put.claim(), unpack(put.key()) ? 0 : put.replacedMs());
+            }
+            case DropClaims drop -> {
+                for (Due gone : drop.claims()) {
+                    table.remove(gone.key());
+                    if (!unpack(gone.key())) {
+                        changes.claimDropped(gone);
+                    }
+                }
+            }
         }
     }
 

@@ -30,16 +30,11 @@ final class DeadLetters {
     }
 
     void apply(DeadLetterRecord record, At at, Changes changes) {
-        if (record instanceof Bury r) {
-            bury(r, at, changes);
-        } else if (record instanceof Keep r) {
-            keep(r, changes);
-        } else if (record instanceof Resend r) {
-            resend(r, at, changes);
-        } else if (record instanceof Drop r) {
-            drop(r, at, changes);
-        } else {
-            throw PartitionState.noReplayFor(record);
+        switch (record) {
+            case Bury r -> bury(r, at, changes);
+            case Keep r -> keep(r, changes);
+            case Resend r -> resend(r, at, changes);
+            case Drop r -> drop(r, at, changes);
         }
     }
 

@@ -20,34 +20,36 @@ final class HeldReplay {
 
     static void apply(HeldRecord record, PartitionState state, At at, Changes changes) {
         HeldMessages held = state.held;
-        if (record instanceof Release r) {
-            for (Range range : r.ranges()) {
-                HeldRun taken = held.take(range.first(), range.count());
-                if (taken != null) {
-                    QueueEntry entry = queue(taken, state, at, changes);
-                    changes.timerEnded(new TimerEnd(taken.first(), taken.count(), entry.baseOffset(), at.timeMs()));
+        switch (record) {
+            case Release r -> {
+                for (Range range : r.ranges()) {
+                    HeldRun taken = held.take(range.first(), range.count());
+                    if (taken != null) {
+                        QueueEntry entry = queue(taken, state, at, changes);
+                        changes.timerEnded(new TimerEnd(taken.first(), taken.count(), entry.baseOffset(), at.timeMs()));
+                    }
                 }
             }
-        } else if (record instanceof Forget r) {
-            for (Range range : r.ranges()) {
-                HeldRun taken = held.take(range.first(), range.count());
-                if (taken != null) {
-                    held.bodies().unpin(taken.body(), taken.count(), state.head.logStart());
-                    held.forgotten(taken);
-                    changes.timerEnded(new TimerEnd(taken.first(), taken.count(), -1, at.timeMs()));
+            case Forget r -> {
+                for (Range range : r.ranges()) {
+                    HeldRun taken = held.take(range.first(), range.count());
+                    if (taken != null) {
+                        held.bodies().unpin(taken.body(), taken.count(), state.head.logStart());
+                        held.forgotten(taken);
+                        changes.timerEnded(new TimerEnd(taken.first(), taken.count(), -1, at.timeMs()));
+                    }
                 }
             }
-        } else if (record instanceof HeldRecord.Own r) {
-            held.own(r.firstId(), r.user());
-        } else if (record instanceof Carry r) {
-            int base = r.batchBytes() == 0 ? QueueEntry.LOST_POSITION : 0;
-            held.bodies().carried(r.body(), at.raftIndex(), base + at.position() + r.batchAt());
-        } else if (record instanceof DropBodies r) {
-            for (BodyId body : r.bodies()) {
-                held.bodies().drop(body, state.head.logStart());
+            case HeldRecord.Own r -> held.own(r.firstId(), r.user());
+            case Carry r -> {
+                int base = r.batchBytes() == 0 ? QueueEntry.LOST_POSITION : 0;
+                held.bodies().carried(r.body(), at.raftIndex(), base + at.position() + r.batchAt());
             }
-        } else {
-            throw PartitionState.noReplayFor(record);
+            case DropBodies r -> {
+                for (BodyId body : r.bodies()) {
+                    held.bodies().drop(body, state.head.logStart());
+                }
+            }
         }
     }
 

@@ -131,21 +131,20 @@ public final class KeyGenerations {
     }
 
     void apply(GenerationRecord record, Claims inProgress, Timeline timeline, long nowMs, Changes changes) {
-        if (record instanceof CompleteClaim r) {
-            inProgress.apply(new ClaimRecord.DropClaims(List.of(r.held())), changes);
-            KeyClaim claim = new KeyClaim(r.token(), 0, true, r.untilMs());
-            put(r.table(), r.held().key(), ClaimCodec.value(claim), nowMs, claim.forgetAtMs());
-        } else if (record instanceof GenerationRecord.PutRetryKeys r) {
-            for (Map.Entry<KeyHash, RecentSend> each : r.sends()) {
-                RecentSend send = each.getValue();
-                put(Generations.RETRIES, each.getKey(), RetryKeyCodec.value(send), nowMs, send.forgetAtMs());
+        switch (record) {
+            case CompleteClaim r -> {
+                inProgress.apply(new ClaimRecord.DropClaims(List.of(r.held())), changes);
+                KeyClaim claim = new KeyClaim(r.token(), 0, true, r.untilMs());
+                put(r.table(), r.held().key(), ClaimCodec.value(claim), nowMs, claim.forgetAtMs());
             }
-        } else if (record instanceof FreeKeys r) {
-            r.keys().forEach(key -> free(r.table(), key));
-        } else if (record instanceof RotateKeys r) {
-            rotate(r.table(), timeline, nowMs, r.maxAgeMs());
-        } else {
-            throw PartitionState.noReplayFor(record);
+            case GenerationRecord.PutRetryKeys r -> {
+                for (Map.Entry<KeyHash, RecentSend> each : r.sends()) {
+                    RecentSend send = each.getValue();
+                    put(Generations.RETRIES, each.getKey(), RetryKeyCodec.value(send), nowMs, send.forgetAtMs());
+                }
+            }
+            case FreeKeys r -> r.keys().forEach(key -> free(r.table(), key));
+            case RotateKeys r -> rotate(r.table(), timeline, nowMs, r.maxAgeMs());
         }
     }
 

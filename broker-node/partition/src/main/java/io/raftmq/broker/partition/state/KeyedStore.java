@@ -28,14 +28,10 @@ final class KeyedStore {
     }
 
     void apply(DedupeRecord record, At at, Changes changes) {
-        if (record instanceof StoreKeyed store) {
-            store(store, at, changes);
-        } else if (record instanceof SkipKeyed skip) {
-            state.skipped(skip, at, changes);
-        } else if (record instanceof DropKeys drop) {
-            state.keyed.drop(drop, changes);
-        } else {
-            throw PartitionState.noReplayFor(record);
+        switch (record) {
+            case StoreKeyed store -> store(store, at, changes);
+            case SkipKeyed skip -> state.skipped(skip, at, changes);
+            case DropKeys drop -> state.keyed.drop(drop, changes);
         }
     }
 

@@ -33,23 +33,20 @@ final class LiteReplay {
     }
 
     void apply(LiteRecord record, At at, Changes changes) {
-        if (record instanceof StartLite r) {
-            start(r.older());
-        } else if (record instanceof OpenLite r) {
-            find(r.group())
-                    .filter(group -> !group.isLite() && group.cursor() != ConsumerGroup.NOT_STARTED)
-                    .ifPresent(group -> group.makeLite(changes));
-        } else if (record instanceof SubscribeLite r) {
-            findLite(r.group()).ifPresent(group -> {
-                lite.subscriptions.apply(r, at.timeMs());
-                lite.changed(group, KeyHash.of(r.name()));
-            });
-        } else if (record instanceof AdvanceLite r) {
-            findLite(r.group()).ifPresent(group -> advance(group, r.runs(), at, changes));
-        } else if (record instanceof MoveLite r) {
-            findLite(r.group()).ifPresent(group -> move(group, r.lane(), r.offset(), at, changes));
-        } else {
-            throw PartitionState.noReplayFor(record);
+        switch (record) {
+            case StartLite r -> start(r.older());
+            case OpenLite r ->
+                find(r.group())
+                        .filter(group -> !group.isLite() && group.cursor() != ConsumerGroup.NOT_STARTED)
+                        .ifPresent(group -> group.makeLite(changes));
+            case SubscribeLite r -> {
+                findLite(r.group()).ifPresent(group -> {
+                    lite.subscriptions.apply(r, at.timeMs());
+                    lite.changed(group, KeyHash.of(r.name()));
+                });
+            }
+            case AdvanceLite r -> findLite(r.group()).ifPresent(group -> advance(group, r.runs(), at, changes));
+            case MoveLite r -> findLite(r.group()).ifPresent(group -> move(group, r.lane(), r.offset(), at, changes));
         }
     }
 

@@ -17,18 +17,13 @@ final class ModeReplay {
     private ModeReplay() {}
 
     static void apply(ModeRecord record, PartitionState state, At at, Changes changes) {
-        if (record instanceof Acquire r) {
-            acquire(r, state, at, changes);
-        } else if (record instanceof PutGroup r) {
-            put(r, state, at, changes);
-        } else if (record instanceof PutMember r) {
-            members(r.group(), state).put(r.group(), r.member(), r.offset(), changes);
-        } else if (record instanceof ResetMembers r) {
-            members(r.group(), state).reset(r.group(), r.offset(), changes);
-        } else if (record instanceof ForgetMembers r) {
-            r.members().forEach(member -> members(r.group(), state).remove(r.group(), member, changes));
-        } else {
-            throw PartitionState.noReplayFor(record);
+        switch (record) {
+            case Acquire r -> acquire(r, state, at, changes);
+            case PutGroup r -> put(r, state, at, changes);
+            case PutMember r -> members(r.group(), state).put(r.group(), r.member(), r.offset(), changes);
+            case ResetMembers r -> members(r.group(), state).reset(r.group(), r.offset(), changes);
+            case ForgetMembers r ->
+                r.members().forEach(member -> members(r.group(), state).remove(r.group(), member, changes));
         }
     }
 

@@ -234,103 +234,57 @@ public final class PartitionState {
     }
 
     private void change(PartitionRecord record, At at, Changes changes) {
-        if (record instanceof StoreBatch r) {
-            store(r, at, changes);
-        } else if (record instanceof Lease r) {
-            leases.lease(r, at, changes);
-        } else if (record instanceof Advance r) {
-            leases.advance(r, at, changes);
-        } else if (record instanceof DeferAck r) {
-            leases.deferAck(r, changes);
-        } else if (record instanceof Expire r) {
-            leases.expire(r, at, changes);
-        } else if (record instanceof HeldRecord r) {
-            HeldReplay.apply(r, this, at, changes);
-        } else if (record instanceof Ack r) {
-            leases.ack(r, at, changes);
-        } else if (record instanceof ChangeVisibility r) {
-            leases.change(r, at, changes);
-        } else if (record instanceof Fail r) {
-            leases.fail(r, at, changes);
-        } else if (record instanceof Spill r) {
-            leases.spill(r, changes);
-        } else if (record instanceof SpillTails r) {
-            leases.spillTails(r, changes);
-        } else if (record instanceof ReleaseDiscarded r) {
-            deadLetters.releaseDiscarded(r.places());
-        } else if (record instanceof LiteRecord r) {
-            new LiteReplay(this).apply(r, at, changes);
-        } else if (record instanceof StoryRecord r) {
-            new StoryReplay(this, deadLetters, story).apply(r, at, changes);
-        } else if (record instanceof CommitOffset r) {
-            commit(r, at, changes);
-        } else if (record instanceof OpenGroup r) {
-            open(r, at, changes);
-        } else if (record instanceof StartShared r) {
-            start(r, at, changes);
-        } else if (record instanceof RaiseSubscription r) {
-            raise(r, changes);
-        } else if (record instanceof SkipLeases r) {
-            head.skipLeases(at.term(), r.count());
-        } else if (record instanceof PartitionRecord.SkipNumbers r) {
-            skipNumbers(r.count(), changes);
-        } else if (record instanceof PartitionRecord.PackKeys) {
-            head.packKeys();
-        } else if (record instanceof DeleteGroup r) {
-            delete(r, changes);
-        } else if (record instanceof PartitionRecord.Seal) {
-            head.seal();
-        } else if (record instanceof PartitionRecord.EvictGroup r) {
-            if (!groups.isView()) {
-                new DormancyReplay(this, changes).evict(r.group());
+        switch (record) {
+            case StoreBatch r -> store(r, at, changes);
+            case Lease r -> leases.lease(r, at, changes);
+            case Advance r -> leases.advance(r, at, changes);
+            case DeferAck r -> leases.deferAck(r, changes);
+            case Expire r -> leases.expire(r, at, changes);
+            case HeldRecord r -> HeldReplay.apply(r, this, at, changes);
+            case Ack r -> leases.ack(r, at, changes);
+            case ChangeVisibility r -> leases.change(r, at, changes);
+            case Fail r -> leases.fail(r, at, changes);
+            case Spill r -> leases.spill(r, changes);
+            case SpillTails r -> leases.spillTails(r, changes);
+            case ReleaseDiscarded r -> deadLetters.releaseDiscarded(r.places());
+            case LiteRecord r -> new LiteReplay(this).apply(r, at, changes);
+            case StoryRecord r -> new StoryReplay(this, deadLetters, story).apply(r, at, changes);
+            case CommitOffset r -> commit(r, at, changes);
+            case OpenGroup r -> open(r, at, changes);
+            case StartShared r -> start(r, at, changes);
+            case RaiseSubscription r -> raise(r, changes);
+            case SkipLeases r -> head.skipLeases(at.term(), r.count());
+            case PartitionRecord.SkipNumbers r -> skipNumbers(r.count(), changes);
+            case PartitionRecord.PackKeys _ -> head.packKeys();
+            case DeleteGroup r -> delete(r, changes);
+            case PartitionRecord.Seal _ -> head.seal();
+            case PartitionRecord.EvictGroup r -> {
+                if (!groups.isView()) {
+                    new DormancyReplay(this, changes).evict(r.group());
+                }
             }
-        } else if (record instanceof Trim r) {
-            trim(r, changes);
-        } else if (record instanceof PartitionRecord.CutBatch r) {
-            changes.batchCut(r.rest(), r.traits());
-        } else if (record instanceof PartitionRecord.ForgetAllProducers) {
-            forget(new ForgetProducers(producers.idleSince(Long.MAX_VALUE, producers.size())), changes);
-        } else if (record instanceof ForgetProducers r) {
-            forget(r, changes);
-        } else if (record instanceof TimeRecord.SetTimeline r) {
-            head.timeline(r.timeline());
-        } else if (record instanceof TimeRecord.Delays r) {
-            held.delay(r.delaysMs());
-        } else if (record instanceof TimeRecord.Retime r) {
-            r.timers().forEach(timer -> held.retime(timer.first(), timer.dueMs()));
-        } else if (record instanceof TierRecord r) {
-            TierReplay.apply(r, this, at.timeMs());
-        } else if (record instanceof RestoreRecord r) {
-            RestoreReplay.apply(r, this, at, changes);
-        } else if (record instanceof TakeoverRecord r) {
-            new TakeoverReplay(this, story).apply(r, at, changes);
-        } else if (record instanceof ModeRecord r) {
-            ModeReplay.apply(r, this, at, changes);
-        } else if (record instanceof TransactionRecord r) {
-            TransactionReplay.apply(r, this, at, changes);
-        } else if (record instanceof DeadLetterRecord r) {
-            deadLetters.apply(r, at, changes);
-        } else if (record instanceof ClaimRecord r) {
-            claims.apply(r, changes);
-        } else if (record instanceof GenerationRecord r) {
-            generations.apply(r, claims, head.timeline(), at.timeMs(), changes);
-        } else if (record instanceof DedupeRecord r) {
-            new KeyedStore(this).apply(r, at, changes);
-        } else if (record instanceof LedgerRecord.StartLedgers) {
-            head.keepLedgers();
-        } else if (record instanceof LedgerRecord.Dismiss r) {
-            leases.dismiss(r, at, changes);
-        } else if (record instanceof LedgerRecord.TrimForSpace r) {
-            trim(r.trim(), changes);
-        } else if (!(record instanceof LedgerRecord.Mark)) {
-            throw noReplayFor(record);
+            case Trim r -> trim(r, changes);
+            case PartitionRecord.CutBatch r -> changes.batchCut(r.rest(), r.traits());
+            case PartitionRecord.ForgetAllProducers _ ->
+                forget(new ForgetProducers(producers.idleSince(Long.MAX_VALUE, producers.size())), changes);
+            case ForgetProducers r -> forget(r, changes);
+            case TimeRecord.SetTimeline r -> head.timeline(r.timeline());
+            case TimeRecord.Delays r -> held.delay(r.delaysMs());
+            case TimeRecord.Retime r -> r.timers().forEach(timer -> held.retime(timer.first(), timer.dueMs()));
+            case TierRecord r -> TierReplay.apply(r, this, at.timeMs());
+            case RestoreRecord r -> RestoreReplay.apply(r, this, at, changes);
+            case TakeoverRecord r -> new TakeoverReplay(this, story).apply(r, at, changes);
+            case ModeRecord r -> ModeReplay.apply(r, this, at, changes);
+            case TransactionRecord r -> TransactionReplay.apply(r, this, at, changes);
+            case DeadLetterRecord r -> deadLetters.apply(r, at, changes);
+            case ClaimRecord r -> claims.apply(r, changes);
+            case GenerationRecord r -> generations.apply(r, claims, head.timeline(), at.timeMs(), changes);
+            case DedupeRecord r -> new KeyedStore(this).apply(r, at, changes);
+            case LedgerRecord.StartLedgers _ -> head.keepLedgers();
+            case LedgerRecord.Dismiss r -> leases.dismiss(r, at, changes);
+            case LedgerRecord.TrimForSpace r -> trim(r.trim(), changes);
+            case LedgerRecord.Mark _ -> {}
         }
-    }
-
-    /** Ignoring such a record would commit it without its effect. */
-    static IllegalStateException noReplayFor(PartitionRecord record) {
-        return new IllegalStateException(
-                "replay has no branch for " + record.getClass().getName());
     }
 
     private void store(StoreBatch record, At at, Changes changes) {

@@ -396,7 +396,7 @@ public final class ReplayAfterGap {
                     ? new LiteRecord.MoveLite(group(r.group()), r.lane(), limited(r.offset()))
                     : null;
         }
-        throw PartitionState.noReplayFor(record);
+        throw noReplayFor(record);
     }
 
     /** A message that the group finished only after the loss needs none: here it is still owed. */
@@ -418,7 +418,13 @@ public final class ReplayAfterGap {
                             firstOwed.merge(group(r.group()), death.kept().first(), Math::min));
             return null;
         }
-        throw PartitionState.noReplayFor(record);
+        throw noReplayFor(record);
+    }
+
+    /** Ignoring such a record would commit it without its effect. */
+    private static IllegalStateException noReplayFor(PartitionRecord record) {
+        return new IllegalStateException(
+                "replay has no branch for " + record.getClass().getName());
     }
 
     /** The position in the retry or dead-letter topic is in another partition, and stays past the copy. So nobody adopts it again. */

@@ -15,18 +15,13 @@ final class RestoreReplay {
 
     static void apply(RestoreRecord record, PartitionState state, PartitionState.At at, Changes changes) {
         Pauses pauses = state.head.pauses();
-        if (record instanceof RestoreRecord.PauseDeadlines r) {
-            state.head.pauses(pauses.pausedAt(Math.max(r.fromMs(), at.timeMs())));
-        } else if (record instanceof RestoreRecord.ResumeDeadlines r) {
-            resume(r, state, at.timeMs(), changes);
-        } else if (record instanceof RestoreRecord.RewindClassic r) {
-            rewind(r, state, changes);
-        } else if (record instanceof RestoreRecord.ReuseOffsets) {
-            state.head.reuseOffsets(at.raftIndex());
-        } else if (record instanceof RestoreRecord.ReuseOffsetsAgain) {
-            state.head.reuseOffsetsAgain(at.raftIndex());
-        } else {
-            throw PartitionState.noReplayFor(record);
+        switch (record) {
+            case RestoreRecord.PauseDeadlines r ->
+                state.head.pauses(pauses.pausedAt(Math.max(r.fromMs(), at.timeMs())));
+            case RestoreRecord.ResumeDeadlines r -> resume(r, state, at.timeMs(), changes);
+            case RestoreRecord.RewindClassic r -> rewind(r, state, changes);
+            case RestoreRecord.ReuseOffsets _ -> state.head.reuseOffsets(at.raftIndex());
+            case RestoreRecord.ReuseOffsetsAgain _ -> state.head.reuseOffsetsAgain(at.raftIndex());
         }
     }
 

@@ -23,12 +23,9 @@ final class StoryReplay {
     }
 
     void apply(StoryRecord record, At at, Changes changes) {
-        if (record instanceof NameMember r) {
-            changes.memberNamed(state.memberNames.add(r.name()), r.name());
-        } else if (record instanceof Redeliver r) {
-            redeliver(r, at, changes);
-        } else {
-            throw PartitionState.noReplayFor(record);
+        switch (record) {
+            case NameMember r -> changes.memberNamed(state.memberNames.add(r.name()), r.name());
+            case Redeliver r -> redeliver(r, at, changes);
         }
     }
 

@@ -29,29 +29,30 @@ final class TakeoverReplay {
         if (group == null) {
             return;
         }
-        if (record instanceof ToLeases) {
-            startCursor(group, at, changes);
-            // The offset stays, since a pull consumer that found none might start at the end.
-            group.commit(group.committedOrNothing().ownedBy(0), at.timeMs(), changes);
-        } else if (record instanceof ToOffsets) {
-            endCursor(group, at, changes);
-        } else if (record instanceof Enclose r) {
-            int length = r.batch().remaining();
-            int position = at.position() + Math.max(0, at.length() - length);
-            keep(
-                    group,
-                    new Kept(r.offset(), 1, new StoredAt(at.raftIndex(), position, length, 0, at.timeMs())),
-                    at,
-                    changes);
-        } else if (record instanceof Adopt r) {
-            changes.redelivered(state.redeliveries.add(r.id()), r.id());
-            if (r.dead()) {
-                state.deadLetters.adopt(group, new Death(r.place(), r.attempts(), at.timeMs()), at, changes);
-            } else {
-                retry(group, r, at, changes);
+        switch (record) {
+            case ToLeases _ -> {
+                startCursor(group, at, changes);
+                // The offset stays, since a pull consumer that found none might start at the end.
+                group.commit(group.committedOrNothing().ownedBy(0), at.timeMs(), changes);
             }
-        } else {
-            throw PartitionState.noReplayFor(record);
+            case ToOffsets _ -> endCursor(group, at, changes);
+            case Enclose r -> {
+                int length = r.batch().remaining();
+                int position = at.position() + Math.max(0, at.length() - length);
+                keep(
+                        group,
+                        new Kept(r.offset(), 1, new StoredAt(at.raftIndex(), position, length, 0, at.timeMs())),
+                        at,
+                        changes);
+            }
+            case Adopt r -> {
+                changes.redelivered(state.redeliveries.add(r.id()), r.id());
+                if (r.dead()) {
+                    state.deadLetters.adopt(group, new Death(r.place(), r.attempts(), at.timeMs()), at, changes);
+                } else {
+                    retry(group, r, at, changes);
+                }
+            }
         }
     }
 

@@ -13,27 +13,29 @@ final class TierReplay {
 
     static void apply(TierRecord record, PartitionState state, long timeMs) {
         ArchiveTotals totals = state.head.archive();
-        if (record instanceof TierRecord.Archived r) {
-            if (r.previousTo() == totals.archivedTo() && r.chunk().firstIndex() > totals.archivedTo()) {
-                ChunkRow row = new ChunkRow(r.chunk(), r.lost(), totals.added().bytes(), 0, null);
-                put(row, state);
-                state.head.archive(totals.withAdded(row, r.endOffset(), r.queuedBytes()));
-            }
-        } else if (record instanceof TierRecord.KeepLocalFrom r) {
-            if (r.from().index() > totals.local().index()
-                    && r.from().index() <= totals.unarchived().index()) {
-                state.head.archive(totals.withLocal(r.from()));
-            }
-        } else if (record instanceof TierRecord.DropChunks r) {
-            drop(r, state, timeMs);
-        } else if (record instanceof TierRecord.ReplaceChunk r) {
-            for (ChunkRow row : rows(r.chunk().firstIndex() - 1, r.chunk().lastIndex(), state)) {
-                if (row.isLive() && row.chunk().entries().equals(r.chunk().entries())) {
-                    put(row.replacedBy(r.chunk(), r.lost()), state);
+        switch (record) {
+            case TierRecord.Archived r -> {
+                if (r.previousTo() == totals.archivedTo() && r.chunk().firstIndex() > totals.archivedTo()) {
+                    ChunkRow row =
+                            new ChunkRow(r.chunk(), r.lost(), totals.added().bytes(), 0, null);
+                    put(row, state);
+                    state.head.archive(totals.withAdded(row, r.endOffset(), r.queuedBytes()));
                 }
             }
-        } else {
-            throw PartitionState.noReplayFor(record);
+            case TierRecord.KeepLocalFrom r -> {
+                if (r.from().index() > totals.local().index()
+                        && r.from().index() <= totals.unarchived().index()) {
+                    state.head.archive(totals.withLocal(r.from()));
+                }
+            }
+            case TierRecord.DropChunks r -> drop(r, state, timeMs);
+            case TierRecord.ReplaceChunk r -> {
+                for (ChunkRow row : rows(r.chunk().firstIndex() - 1, r.chunk().lastIndex(), state)) {
+                    if (row.isLive() && row.chunk().entries().equals(r.chunk().entries())) {
+                        put(row.replacedBy(r.chunk(), r.lost()), state);
+                    }
+                }
+            }
         }
     }
 

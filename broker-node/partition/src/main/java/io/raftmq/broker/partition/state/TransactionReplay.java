@@ -20,23 +20,19 @@ final class TransactionReplay {
     private TransactionReplay() {}
 
     static void apply(TransactionRecord record, PartitionState state, At at, Changes changes) {
-        if (record instanceof BeginTransactions r) {
-            begin(r, state, at, changes);
-        } else if (record instanceof CheckTransactions r) {
-            check(r, state, at, changes);
-        } else if (record instanceof EndTransactions r) {
-            end(r, state, at, changes);
-        } else if (record instanceof ExpireTransactions r) {
-            expire(r, state, at, changes);
-        } else if (record instanceof DropExpired r) {
-            state.expiredTransactions
-                    .removeThrough(r.throughId())
-                    .forEach(expired -> release(expired.id(), false, state, at, changes));
-        } else if (record instanceof ForgetDecisions r) {
-            state.transactions.forget(r.belowId());
-            changes.decisionsForgotten(r.belowId());
-        } else {
-            throw PartitionState.noReplayFor(record);
+        switch (record) {
+            case BeginTransactions r -> begin(r, state, at, changes);
+            case CheckTransactions r -> check(r, state, at, changes);
+            case EndTransactions r -> end(r, state, at, changes);
+            case ExpireTransactions r -> expire(r, state, at, changes);
+            case DropExpired r ->
+                state.expiredTransactions
+                        .removeThrough(r.throughId())
+                        .forEach(expired -> release(expired.id(), false, state, at, changes));
+            case ForgetDecisions r -> {
+                state.transactions.forget(r.belowId());
+                changes.decisionsForgotten(r.belowId());
+            }
         }
     }
 
