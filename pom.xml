@@ -60,7 +60,6 @@
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring.version>6.2.19</spring.version>
-    <jna.version>5.19.1</jna.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <junit.version>6.1.3</junit.version>
@@ -259,6 +258,11 @@
             <groupId>com.alipay.sofa</groupId>
             <artifactId>hessian</artifactId>
           </exclusion>
+          <!-- Only for JRaft's own log storage. -->
+          <exclusion>
+            <groupId>net.java.dev.jna</groupId>
+            <artifactId>jna</artifactId>
+          </exclusion>
           <!-- raft-store has what JRaft calls of it, without a thread for each ring. -->
           <exclusion>
             <groupId>com.lmax</groupId>
@@ -305,11 +309,6 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>

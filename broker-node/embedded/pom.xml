@@ -43,10 +43,6 @@
       <artifactId>rocksdbjni</artifactId>
     </dependency>
     <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <optional>true</optional>
@@ -108,7 +104,7 @@
                 <delete file="${project.build.outputDirectory}/io/raftmq/embedded/broker.zip" />
                 <zip destfile="${project.build.outputDirectory}/io/raftmq/embedded/broker.zip" compress="false" modificationtime="2026-01-01T00:00:00">
                   <!-- Without the shared libraries, JUnit, and QUIC's large native libraries, which the broker never loads. -->
-                  <fileset dir="${staging}" excludes="slf4j-api-*,rocksdbjni-*,jna-*,junit-*,opentest4j-*,apiguardian-*,netty-codec-native-quic-*" />
+                  <fileset dir="${staging}" excludes="slf4j-api-*,rocksdbjni-*,junit-*,opentest4j-*,apiguardian-*,netty-codec-native-quic-*" />
                 </zip>
               </target>
             </configuration>

@@ -11,12 +11,8 @@
   <name>RaftMQ simulation</name>
   <description>A Java agent that runs tests on virtual time, and the faults that they can inject with it.</description>
 
-  <!-- Only JNA is passed on to the modules whose tests use this one. -->
+  <!-- None is passed on to the modules whose tests use this one. -->
   <dependencies>
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
@@ -60,11 +56,6 @@
             <configuration>
               <outputFile>${project.build.directory}/agent.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
-              <artifactSet>
-                <excludes>
-                  <exclude>net.java.dev.jna:jna</exclude>
-                </excludes>
-              </artifactSet>
               <relocations>
                 <relocation>
                   <pattern>org.objectweb.asm</pattern>

@@ -1,8 +1,10 @@
 package io.raftmq.broker;
 
-import com.sun.jna.Function;
-import com.sun.jna.NativeLibrary;
 import io.raftmq.store.FaultHandler;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
 import java.time.Duration;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
@@ -30,8 +32,16 @@ final class SuddenEnd implements FaultHandler {
 
     private static IntConsumer exitAtOnce(Logger log) {
         try {
-            Function exit = NativeLibrary.getProcess().getFunction("_exit");
-            return code -> exit.invokeVoid(new Object[] {code});
+            Linker linker = Linker.nativeLinker();
+            MethodHandle exit = linker.downcallHandle(
+                    linker.defaultLookup().findOrThrow("_exit"), FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT));
+            return code -> {
+                try {
+                    exit.invokeExact(code);
+                } catch (Throwable _) {
+                    Runtime.getRuntime().halt(code);
+                }
+            };
         } catch (LinkageError | RuntimeException otherSystem) {
             log.warn("_exit is not available ({}): the node may hang on a fatal error", otherSystem.toString());
             return Runtime.getRuntime()::halt;

@@ -52,7 +52,7 @@ class ArchiveIT {
 
     @Test
     void nativeCodeIsOnlyForSupportedPlatforms() throws IOException {
-        for (String library : List.of("rocksdbjni-", "lz4-java-", "jna-")) {
+        for (String library : List.of("rocksdbjni-", "lz4-java-")) {
             assertThat(nativeCode(library)).as(library).hasSize(4);
         }
         assertThat(nativeCode("netty-transport-native-epoll-")).hasSize(2);

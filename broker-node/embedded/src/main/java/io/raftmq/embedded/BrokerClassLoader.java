@@ -30,7 +30,7 @@ final class BrokerClassLoader extends ClassLoader {
     private static final String BRIDGE = "bridge.jar";
 
     private static final List<String> SHARED =
-            List.of("org.slf4j.", "org.rocksdb.", "com.sun.jna.", Broker.class.getPackageName() + ".");
+            List.of("org.slf4j.", "org.rocksdb.", Broker.class.getPackageName() + ".");
 
     static {
         registerAsParallelCapable();

@@ -116,14 +116,13 @@ final class BrokerRuntime {
         }
     }
 
-    /** Without the JDK's common pool and JNA's cleaner, which serve the whole JVM but join the group of their first user. */
+    /** Without the JDK's common pool, which serves the whole JVM but can join the group of its first user. */
     private List<Thread> alive() {
         Thread[] all = new Thread[threads.activeCount() + 16];
         threads.enumerate(all);
         return Arrays.stream(all)
                 .filter(Objects::nonNull)
                 .filter(thread -> !(thread instanceof ForkJoinWorkerThread))
-                .filter(thread -> !thread.getName().equals("JNA Cleaner"))
                 .toList();
     }
 }

@@ -41,7 +41,7 @@ class EmbeddedRaftMqIT {
         assertThat(Thread.getAllStackTraces().keySet())
                 .filteredOn(thread -> thread.getThreadGroup() != null
                         && thread.getThreadGroup().getName().equals("raftmq-embedded")
-                        && !thread.getName().matches("ForkJoinPool.commonPool.*|JNA Cleaner"))
+                        && !thread.getName().matches("ForkJoinPool.commonPool.*"))
                 .isEmpty();
     }
 

@@ -52,11 +52,10 @@ final class HostApplication {
         try (Stream<Path> files = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
             files.forEach(file -> state.add("file " + file));
         }
-        // What JNA and the JDK keep for the whole JVM once anyone has used them.
-        state.removeIf(item -> item.matches("property (jna\\.|jnidispatch\\.|user\\.timezone=).*")
+        // What the JDK keeps for the whole JVM once anyone has used it.
+        state.removeIf(item -> item.matches("property user\\.timezone=.*")
                 || item.matches("shutdown hook .*Logging-Cleaner.*")
-                || item.matches(
-                        "thread (JNA Cleaner|CompletableFutureDelayScheduler|process reaper.*|.*-delayScheduler)"));
+                || item.matches("thread (process reaper.*|.*-delayScheduler)"));
         return state;
     }
 }

@@ -39,11 +39,7 @@ class HostApplicationIT {
     private static List<String> classPath() throws Exception {
         List<String> entries = new ArrayList<>();
         for (Class<?> type : List.of(
-                EmbeddedRaftMq.class,
-                org.rocksdb.RocksDB.class,
-                com.sun.jna.Native.class,
-                org.slf4j.Logger.class,
-                HostApplication.class)) {
+                EmbeddedRaftMq.class, org.rocksdb.RocksDB.class, org.slf4j.Logger.class, HostApplication.class)) {
             entries.add(Path.of(type.getProtectionDomain()
                             .getCodeSource()
                             .getLocation()

@@ -46,6 +46,13 @@ class SchedulingTest {
     }
 
     @Test
+    void aSleepForADurationTakesVirtualTime() throws InterruptedException {
+        long began = System.nanoTime();
+        Thread.sleep(Duration.ofMillis(1_500).plusNanos(900_000));
+        assertThat(System.nanoTime() - began).isBetween(1_500_900_000L, 1_501_000_000L);
+    }
+
+    @Test
     void everyKindOfWaitTakesExactlyItsTime() throws Exception {
         long began = System.nanoTime();
         Instant wall = Instant.now();

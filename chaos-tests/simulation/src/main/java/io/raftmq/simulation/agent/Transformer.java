@@ -54,7 +54,6 @@ final class Transformer implements ClassFileTransformer {
         "org/apache/maven/",
         "com/fasterxml/",
         "com/google/protobuf/",
-        "com/sun/jna/",
         "jdk/",
         "net/bytebuddy/",
         "org/assertj/",

@@ -16,7 +16,7 @@ public final class Threads {
 
     /** These wait for the garbage collector or another process, and stay outside the simulation. */
     private static final Pattern REAL =
-            Pattern.compile("Cleaner-|JNA Cleaner|ObjectCleaner|weak-ref-cleaner|process reaper|surefire-");
+            Pattern.compile("Cleaner-|ObjectCleaner|weak-ref-cleaner|process reaper|surefire-");
 
     /** Static pools. They serve all nodes of the JVM, whichever happened to start them. */
     private static final Pattern SHARED = Pattern.compile("raft-(closure|overflow|callbacks|ring)|Append-Entries|JRaft"

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import sun.misc.Unsafe;
 
 /** Real waits and access to the internals of JDK 25. The agent opens the packages that this needs. */
+@SuppressWarnings("removal") // sun.misc.Unsafe
 public final class Jdk {
     /** A simulated thread may hold the monitor of System.err. */
     static final PrintStream STANDARD_ERROR =

@@ -1,6 +1,5 @@
 package io.raftmq.store.commitlog.disk;
 
-import com.sun.jna.Platform;
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,7 +29,7 @@ public final class DirectWrites implements AutoCloseable {
 
     /** The size of the blocks that the directory's file system takes past the page cache; 1 if it takes none. */
     public static int block(Path directory) throws IOException {
-        if (Platform.isWindows()) {
+        if (Libc.WINDOWS) {
             return 1; // the log mixes direct and cached I/O on one file, which is untested there
         }
         Path probe = directory.resolve(PROBE);

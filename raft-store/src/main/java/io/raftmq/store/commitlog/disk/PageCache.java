@@ -1,6 +1,5 @@
 package io.raftmq.store.commitlog.disk;
 
-import com.sun.jna.Platform;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,7 +22,7 @@ public final class PageCache {
 
     private static @Nullable FileChannel openNullDevice() {
         try {
-            return Platform.isLinux() ? FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE) : null;
+            return Libc.LINUX ? FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE) : null;
         } catch (IOException thereIsNone) {
             return null;
         }

@@ -1,6 +1,5 @@
 package io.raftmq.store.commitlog.disk;
 
-import com.sun.jna.Platform;
 import io.raftmq.store.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -99,7 +98,7 @@ public final class RealDisk implements Disk {
 
     @Override
     public boolean replacesOpenFiles() {
-        return !Platform.isWindows();
+        return !Libc.WINDOWS;
     }
 
     @Override

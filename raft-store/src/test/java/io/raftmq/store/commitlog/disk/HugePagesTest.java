@@ -3,9 +3,8 @@ package io.raftmq.store.commitlog.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.sun.jna.Native;
-import com.sun.jna.Pointer;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ class HugePagesTest {
     @Test
     void theKernelIsAskedForThem() throws IOException {
         assumeTrue(Files.exists(Path.of("/sys/kernel/mm/transparent_hugepage/enabled")));
-        long address = Pointer.nativeValue(Native.getDirectBufferPointer(memory));
+        long address = MemorySegment.ofBuffer(memory).address();
         assertThat(Files.readAllLines(Path.of("/proc/self/smaps")).stream()
                         .dropWhile(line -> !beginsMappingOf(address, line))
                         .filter(line -> line.startsWith("VmFlags:"))
