@@ -19,6 +19,8 @@
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <logback.version>1.5.34</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
+    <!-- Spring parses these class files itself, and older releases of Boot 3 cannot read those of Java 25. -->
+    <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 
