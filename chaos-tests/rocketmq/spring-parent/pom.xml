@@ -5,7 +5,8 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.5.16</version>
+    <!-- The binder's Spring Cloud Stream fails with the Spring Integration of Boot 3.5. -->
+    <version>3.3.13</version>
     <relativePath />
   </parent>
   <groupId>io.raftmq</groupId>
@@ -16,7 +17,8 @@
   <description>What the Spring Boot applications need to be tested against a cluster. rocketmq-tests checks their formatting.</description>
 
   <properties>
-    <java.version>25</java.version>
+    <!-- Boot 3.3 cannot read the class files of Java 25. The tests still run on it. -->
+    <java.version>21</java.version>
     <maven.install.skip>true</maven.install.skip>
     <!-- The same as in the root POM. -->
     <errorprone.version>2.54.0</errorprone.version>
