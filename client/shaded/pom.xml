@@ -170,6 +170,8 @@
                     <exclude>META-INF/services/reactor.*</exclude>
                     <exclude>META-INF/versions/**</exclude>
                     <exclude>io/netty/channel/pool/**</exclude>
+                    <exclude>io/netty/handler/ipfilter/**</exclude>
+                    <exclude>io/netty/handler/pcap/**</exclude>
                     <exclude>io/netty/handler/traffic/**</exclude>
                   </excludes>
                 </filter>
