@@ -82,6 +82,10 @@ class HostApplicationIT {
         String printed = Files.readString(output)
                 .replaceAll(
                         "(?m)^.*(the metadata loop stalled for|this process was paused for|the disk hangs:|running short of space).*$",
+                        "")
+                // The JVM's own notices for an application that passes no flags.
+                .replaceAll(
+                        "(?m)^WARNING: .*(sun\\.misc\\.Unsafe|[Rr]estricted method|has been called by|native-access|to the maintainers).*$",
                         "");
         assertThat(printed)
                 .contains(

@@ -7,16 +7,17 @@ import java.nio.file.attribute.PosixFilePermissions;
 
 /** A cluster that requires signatures and TLS. */
 public final class GuardedBroker {
-    /** Self-signed for 127.0.0.1 and valid until 2120. It is fixed because keytool cannot run on virtual time. */
+    /** Self-signed for 127.0.0.1 and localhost, and valid until 2120. It is fixed because keytool cannot run on virtual time. */
     private static final String CERTIFICATE = """
             -----BEGIN CERTIFICATE-----
-            MIIBRzCB7qADAgECAgh8d3LvBdJjEzAKBggqhkjOPQQDAjAPMQ0wCwYDVQQDEwRu
-            b2RlMCAXDTIwMDEwMTIzNDg0NVoYDzIxMjAwMTAyMjM0ODQ1WjAPMQ0wCwYDVQQD
-            EwRub2RlMFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEo+B1b49s/JTJEE9+4wYC
-            YS0MMhMWgnZgvgHN4UIWZ4FGDnZvQNnR5UK6ZUPNP6xFgR67jOR74z9e8ts0cjhS
-            faMyMDAwHQYDVR0OBBYEFKKIRtKfVGBIsL8xh1vz5gvTpNGPMA8GA1UdEQQIMAaH
-            BH8AAAEwCgYIKoZIzj0EAwIDSAAwRQIgU4rlq3P8flvOZGGaC6JrUR9eUzOPzxOd
-            GY0D6kd7S/ICIQD7attoBsVydXXKEpWf6imF3gv+1oyjMUWg/IpZO91j1g==
+            MIIBXzCCAQWgAwIBAgIUF95HCIRhPde/MxUXvJcHLIi7RKYwCgYIKoZIzj0EAwIw
+            DzENMAsGA1UEAwwEbm9kZTAgFw0yMDAxMDEwMDAwMDBaGA8yMTIwMDEwMjAwMDAw
+            MFowDzENMAsGA1UEAwwEbm9kZTBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABKPg
+            dW+PbPyUyRBPfuMGAmEtDDITFoJ2YL4BzeFCFmeBRg52b0DZ0eVCumVDzT+sRYEe
+            u4zke+M/XvLbNHI4Un2jPTA7MBoGA1UdEQQTMBGHBH8AAAGCCWxvY2FsaG9zdDAd
+            BgNVHQ4EFgQUoohG0p9UYEiwvzGHW/PmC9Ok0Y8wCgYIKoZIzj0EAwIDSAAwRQIh
+            AIIEzX52tNb8IN4ksiKcum7YlHvCLRo0AKb2sU5vvtysAiB8AQhtGvSWLSPMURbP
+            4YG57I1T5IY1UaOE6lmQVdUFwg==
             -----END CERTIFICATE-----
             """;
 

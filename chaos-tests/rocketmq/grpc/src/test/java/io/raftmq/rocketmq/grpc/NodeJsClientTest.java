@@ -125,9 +125,11 @@ class NodeJsClientTest {
             broker.raftmq("topic", "create", "prod%nodejs_secure", "--partitions=1");
             broker.raftmq("config", "set", "rocketmq.namespaces=true");
 
+            // The client sends its address as the TLS server name, and Node.js refuses an IP address there.
+            String endpoint = broker.values("grpc").get(0).replace("127.0.0.1", "localhost");
             String output = node(
                     Map.of(
-                            "RAFTMQ_GRPC_ENDPOINTS", broker.values("grpc").get(0),
+                            "RAFTMQ_GRPC_ENDPOINTS", endpoint,
                             "RAFTMQ_SIGNING_SECRET", secret,
                             "NODE_EXTRA_CA_CERTS", directory.resolve("node.pem").toString()),
                     "--test-reporter=tap",
