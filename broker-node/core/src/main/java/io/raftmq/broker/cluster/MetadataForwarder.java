@@ -1,16 +1,20 @@
 package io.raftmq.broker.cluster;
 
 import com.google.protobuf.Message;
+import io.raftmq.broker.api.Response;
 import io.raftmq.broker.config.NodeEndpoint;
+import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
+import io.raftmq.client.wire.proto.ForwardRequest;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.Node;
 import io.raftmq.meta.model.RouteAnswers;
 import io.raftmq.meta.runtime.MetadataService;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +104,11 @@ public final class MetadataForwarder {
 
     /** A request on its way to whoever leads. */
     private record Question<Q extends Message, T extends Message>(
-            ApiKey<Q, T> api, Q request, long deadline, BooleanSupplier hopeless, CompletableFuture<T> result) {}
+            ApiKey<Q, T> api, Q request, long deadline, BooleanSupplier hopeless, CompletableFuture<T> result) {
+        Duration timeLeft() {
+            return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+        }
+    }
 
     /** @param inDoubt the failure of an earlier attempt that may have taken effect, which a later "no leader" must not hide */
     private <Q extends Message, T extends Message> void attempt(Question<Q, T> question, @Nullable Throwable inDoubt) {
@@ -138,14 +146,31 @@ public final class MetadataForwarder {
             return CompletableFuture.failedFuture(
                     new MetaException(ErrorCode.NOT_META_LEADER, "the metadata group has no known leader"));
         }
-        CompletableFuture<T> answer = links.call(
-                endpoint.get().host(),
-                endpoint.get().port(),
-                question.api,
-                question.request,
-                Duration.ofNanos(Math.max(1, question.deadline - System.nanoTime())));
+        return question.api.isAudited()
+                ? sendExpiring(leader, endpoint.get(), question)
+                : send(leader, endpoint.get(), question);
+    }
+
+    private <Q extends Message, T extends Message> CompletableFuture<T> send(
+            int leader, Endpoint to, Question<Q, T> question) {
+        CompletableFuture<T> answer =
+                links.call(to.host(), to.port(), question.api, question.request, question.timeLeft());
         giveUpOnceDeposed(leader, answer);
         return answer;
+    }
+
+    /** A change that was held up in transit would undo later ones. A leader of release 0.4.0 or earlier takes only a plain request. */
+    private <Q extends Message, T extends Message> CompletableFuture<T> sendExpiring(
+            int leader, Endpoint to, Question<Q, T> question) {
+        ForwardRequest.Builder header =
+                ForwardRequest.newBuilder().setApi(question.api.id()).setHeader(question.request.toByteString());
+        CompletableFuture<Response<T>> answer =
+                links.forwardExpiring(to, 0, question.api, header, ByteBuffer.allocate(0), question.timeLeft());
+        giveUpOnceDeposed(leader, answer);
+        return answer.thenApply(Response::header)
+                .exceptionallyCompose(thrown -> PeerFailureException.of(thrown).code() == ErrorCode.UNKNOWN_API
+                        ? send(leader, to, question)
+                        : CompletableFuture.failedFuture(thrown));
     }
 
     private void giveUpOnceDeposed(int asked, CompletableFuture<?> answer) {

@@ -42,6 +42,7 @@ public final class PeerLinks implements AutoCloseable {
     private final NodeLogin login;
     private volatile String clusterId = "";
     private final Map<Key, PeerLink> links = new ConcurrentHashMap<>();
+    private final Map<Endpoint, ForwardExpiry> expiries = new ConcurrentHashMap<>();
     private volatile LinkMatrix matrix = LinkMatrix.EMPTY;
     private volatile Map<Endpoint, Detour> detours = Map.of();
 
@@ -124,6 +125,27 @@ public final class PeerLinks implements AutoCloseable {
             ByteBuffer payload,
             Duration timeout) {
         return send(new Endpoint(host, port), link, ApiKey.FORWARD, header, payload, inner.response(), timeout);
+    }
+
+    /** As {@link #forward}, but the other node refuses the request if it arrives {@linkplain ForwardExpiry late}. */
+    public <T extends Message> CompletableFuture<Response<T>> forwardExpiring(
+            Endpoint to,
+            int link,
+            ApiKey<?, T> inner,
+            ForwardRequest.Builder header,
+            ByteBuffer payload,
+            Duration timeout) {
+        ForwardExpiry expiry = expiries.computeIfAbsent(to, node -> new ForwardExpiry());
+        ForwardRequest stamped = expiry.stamp(header, ForwardExpiry.clockMs());
+        CompletableFuture<Response<T>> sent = forward(to.host(), to.port(), link, inner, stamped, payload, timeout);
+        var unused = sent.whenComplete((response, thrown) -> {
+            if (thrown == null) {
+                expiry.served(stamped, ForwardExpiry.clockMs());
+            } else if (thrown instanceof PeerFailureException failed) {
+                expiry.failed(stamped, failed.failure(), ForwardExpiry.clockMs());
+            }
+        });
+        return sent;
     }
 
     private <T> CompletableFuture<Response<T>> send(

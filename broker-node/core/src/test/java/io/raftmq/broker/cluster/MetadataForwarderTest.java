@@ -12,6 +12,8 @@ import io.raftmq.broker.net.PortTls;
 import io.raftmq.broker.net.WireServer;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
+import io.raftmq.client.wire.proto.AlterTopicRequest;
+import io.raftmq.client.wire.proto.AlterTopicResponse;
 import io.raftmq.client.wire.proto.ReportPartitionsRequest;
 import io.raftmq.client.wire.proto.ReportPartitionsResponse;
 import io.raftmq.meta.model.MetadataImage;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -130,6 +133,31 @@ class MetadataForwarderTest {
                 call -> call.fail(ErrorCode.UNAUTHENTICATED, "who are you?"))) {
             assertThatThrownBy(gateway(strange.port(), LONG).call(ApiKey.REPORT_PARTITIONS, REPORTS)::join)
                     .hasMessageContaining("who are you?");
+        }
+    }
+
+    @Test
+    void aChangeReachesALeaderThatCannotUnwrapIt() throws Exception {
+        List<Integer> received = new CopyOnWriteArrayList<>();
+        try (WireServer older = new WireServer(
+                "127.0.0.1",
+                0,
+                new BrokerConfig.Net(64 << 10, 10, 10, Duration.ofMinutes(1), 16, 1 << 20, 4 << 20),
+                PortTls.off(),
+                loops,
+                call -> {
+                    received.add(call.apiId());
+                    if (call.api() == ApiKey.FORWARD) {
+                        call.fail(ErrorCode.UNKNOWN_API, "API 41 cannot be forwarded to this node");
+                    } else {
+                        call.answer(AlterTopicResponse.getDefaultInstance());
+                    }
+                })) {
+            gateway(older.port(), LONG)
+                    .callForClient(ApiKey.ALTER_TOPIC, AlterTopicRequest.getDefaultInstance())
+                    .join();
+
+            assertThat(received).endsWith(ApiKey.FORWARD.id(), ApiKey.ALTER_TOPIC.id());
         }
     }
 

@@ -4,6 +4,7 @@ import io.raftmq.broker.access.Access;
 import io.raftmq.broker.access.Principal;
 import io.raftmq.broker.access.Session;
 import io.raftmq.broker.api.Call;
+import io.raftmq.broker.net.ForwardExpiry;
 import io.raftmq.broker.net.RequestHandler;
 import io.raftmq.broker.request.common.ApiHandler;
 import io.raftmq.client.wire.ApiKey;
@@ -11,7 +12,10 @@ import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.ForwardRequest;
 
-/** FORWARD: serves a partition request that another node received, with the permissions and quotas of the original client. */
+/**
+ * FORWARD: serves a partition request that another node received, with the permissions and quotas of the original client. A request
+ * for the metadata group runs as that node, which has authorized and audited it.
+ */
 public final class ForwardHandler implements ApiHandler<ForwardRequest> {
     private final RequestHandler dispatcher;
     private final Access access;
@@ -24,7 +28,7 @@ public final class ForwardHandler implements ApiHandler<ForwardRequest> {
     @Override
     public void handle(Call call, ForwardRequest request) {
         ApiKey<?, ?> api = ApiKey.of(request.getApi());
-        if (api == null || !api.isForPartitionLeader()) {
+        if (api == null || !(api.isForPartitionLeader() || api.isPassedOn())) {
             call.fail(ErrorCode.UNKNOWN_API, "API " + request.getApi() + " cannot be forwarded to this node");
             return;
         }

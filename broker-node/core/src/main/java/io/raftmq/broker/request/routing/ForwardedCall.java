@@ -16,7 +16,7 @@ import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.ForwardRequest;
 import java.net.InetAddress;
 
-/** The request inside a FORWARD. It is its own caller: the link's connection, with the original client's identity. */
+/** The request inside a FORWARD. For a partition it is its own caller: the link's connection, with the original client's identity. */
 final class ForwardedCall implements Call, Caller {
     private final Call outer;
     private final ApiKey<?, ?> api;
@@ -42,7 +42,7 @@ final class ForwardedCall implements Call, Caller {
 
     @Override
     public Caller caller() {
-        return this;
+        return api.isPassedOn() ? outer.caller() : this;
     }
 
     @Override

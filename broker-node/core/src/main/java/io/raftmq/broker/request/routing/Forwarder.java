@@ -7,7 +7,6 @@ import io.raftmq.broker.api.CallFailedException;
 import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
-import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.PeerLinks;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
@@ -30,7 +29,6 @@ final class Forwarder {
     private final Access access;
     private final int loops;
     private final Map<Endpoint, PollLinks> polls = new ConcurrentHashMap<>();
-    private final Map<Endpoint, ForwardExpiry> expiries = new ConcurrentHashMap<>();
 
     Forwarder(PeerLinks links, Access access) {
         this.links = links;
@@ -61,8 +59,8 @@ final class Forwarder {
                     .setAddress(caller.origin() + " (" + Printable.line(user.person()) + ")");
         }
         int shortLink = shortLink(target, loops);
-        if (request.api() == ApiKey.PRODUCE) {
-            return forwardSend(to, shortLink, request, fields);
+        if (expires(request.api())) {
+            return links.forwardExpiring(to, shortLink, request.api(), fields, request.payload(), request.timeout());
         }
         ForwardRequest header = fields.build();
         Duration timeout = request.timeout().plusMillis(target.waitMs());
@@ -88,20 +86,13 @@ final class Forwarder {
         return 1 + Math.floorMod(target.topicUid() + target.partition(), count);
     }
 
-    private <T extends Message> CompletableFuture<Response<T>> forwardSend(
-            Endpoint to, int link, Request<T> request, ForwardRequest.Builder header) {
-        ForwardExpiry expiry = expiries.computeIfAbsent(to, node -> new ForwardExpiry());
-        ForwardRequest stamped = expiry.stamp(header, ForwardExpiry.clockMs());
-        CompletableFuture<Response<T>> sent =
-                links.forward(to.host(), to.port(), link, request.api(), stamped, request.payload(), request.timeout());
-        var unused = sent.whenComplete((response, thrown) -> {
-            if (thrown == null) {
-                expiry.served(stamped, ForwardExpiry.clockMs());
-            } else if (thrown instanceof PeerFailureException failed) {
-                expiry.failed(stamped, failed.failure(), ForwardExpiry.clockMs());
-            }
-        });
-        return sent;
+    /** An application's commit, recall or skip is still wanted when it arrives late. */
+    private static boolean expires(ApiKey<?, ?> api) {
+        return api == ApiKey.PRODUCE
+                || (api.isAudited()
+                        && api != ApiKey.END_TRANSACTION
+                        && api != ApiKey.CANCEL_TIMER
+                        && api != ApiKey.SKIP_MESSAGE);
     }
 
     void measure(LimitUsage usage, int nodeId) {

@@ -6,6 +6,7 @@ import io.raftmq.broker.api.Caller;
 import io.raftmq.broker.api.Failures;
 import io.raftmq.broker.api.Request;
 import io.raftmq.broker.api.Response;
+import io.raftmq.broker.net.ForwardExpiry;
 import io.raftmq.broker.net.PeerFailureException;
 import io.raftmq.broker.net.ProcessPauses;
 import io.raftmq.client.wire.ApiKey;

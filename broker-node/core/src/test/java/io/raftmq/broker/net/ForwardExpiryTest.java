@@ -1,4 +1,4 @@
-package io.raftmq.broker.request.routing;
+package io.raftmq.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
