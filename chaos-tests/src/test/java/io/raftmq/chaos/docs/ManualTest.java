@@ -43,7 +43,7 @@ final class ManualTest {
     enum Part {
         GENERATED_REFERENCE(20_300, GENERATED),
         WRITTEN_REFERENCE(49_500, "docs/reference/.*"),
-        RELEASES(3_850, "(CHANGELOG|docs/compatibility)\\.md"),
+        RELEASES(3_900, "(CHANGELOG|docs/compatibility)\\.md"),
         INTERNALS(33_150, "(ARCHITECTURE|CONTRIBUTING|docs/internals/.*)\\.md"),
         GUIDES(31_400, "docs/(?!README|performance)(semantics/|operations/)?[\\w-]+\\.md"),
         OTHER_PAGES(6_350, ".*");
