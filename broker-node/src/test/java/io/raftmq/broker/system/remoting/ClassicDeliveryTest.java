@@ -167,6 +167,23 @@ class ClassicDeliveryTest {
     }
 
     @Test
+    void ofTwoWaitingPullsOfAQueueOnlyOneIsMoved() throws Exception {
+        ClassicMember retaken = registered(connect(1, "a", "retaken", TOPIC).join(), "retaken");
+        assertThat(pull(retaken, 0).number("nextBeginOffset")).isEqualTo(MESSAGES);
+        // A client that drops a queue and takes it again does not cancel its first pull.
+        retaken.beginPull(MESSAGES, 25_000);
+        retaken.beginPull(MESSAGES, 25_000);
+        retaken.committed();
+
+        client.admin().resetOffset("retaken", TOPIC, StartFrom.earliest());
+
+        assertThat(List.of(retaken.nextResponse().code(), retaken.nextResponse().code()))
+                .containsExactly(ResponseCode.PULL_OFFSET_MOVED, ResponseCode.FLOW_CONTROL);
+        assertMoved(pull(retaken, MESSAGES), 0);
+        assertThat(pull(retaken, 0).code()).isZero();
+    }
+
+    @Test
     void aRecreatedTopicIsReadFromItsStart() throws Exception {
         create("again", 2);
         ClassicMember push = registered(connect(1, "a", "pushing", "again").join(), "pushing");

@@ -44,6 +44,9 @@ final class PullPositions {
     /** The queues that a pull consumer has read. Whatever offset it asked for before is out of date. */
     private final ConnectionMemory<Key, Boolean> served = new ConnectionMemory<>();
 
+    /** When a push consumer was last told to drop a queue, by {@link System#nanoTime}. */
+    private final ConnectionMemory<Key, Long> dropped = new ConnectionMemory<>();
+
     private record Place(Key queue, long offset) {}
 
     private record Key(String group, String topic, int partition) {
@@ -171,6 +174,12 @@ final class PullPositions {
 
     Command respond(Pull pull, long topicUid, int code, Fetched fetched) {
         Step step = code == ResponseCode.PULL_OFFSET_MOVED ? Step.MOVED : Step.SERVED;
+        if (step == Step.MOVED && pull.isPush() && !dropOnce(pull)) {
+            return pull.exchange()
+                    .request()
+                    .response(ResponseCode.FLOW_CONTROL)
+                    .withRemark("another pull of this queue has been told its new offset");
+        }
         if (step == Step.MOVED) {
             rebalances.queueDropped(pull.connection(), pull.group());
         } else if (!pull.isPush()) {
@@ -185,6 +194,19 @@ final class PullPositions {
                 new Position(
                         topicUid, fetched.nextOffset(), fetched.minOffset(), fetched.maxOffset(), step, deliveredTo));
         return pull.response(code, fetched, pullFrom(pull, topicUid));
+    }
+
+    /**
+     * False if the client was told to drop the queue while this pull waited. It has two pulls after it has dropped a queue and taken it
+     * again. A second move would reach it while it takes the queue once more, and the Java client then never advances its offset.
+     */
+    private boolean dropOnce(Pull pull) {
+        Long droppedNanos = dropped.get(pull.connection(), new Key(pull));
+        if (droppedNanos != null && droppedNanos - pull.exchange().arrivedNanos() > 0) {
+            return false;
+        }
+        dropped.put(pull.connection(), new Key(pull), System.nanoTime());
+        return true;
     }
 
     /** Has the client send the same pull again. */

@@ -100,6 +100,11 @@ public final class Exchange {
         return node.api().call(node.nodeCaller(connection.loop()), nativeRequest.into(memory));
     }
 
+    /** When the request was read, by {@link System#nanoTime}. */
+    public long arrivedNanos() {
+        return arrivedNanos;
+    }
+
     /**
      * Tells on any thread whether the client has given this send up. Some clients keep their connection after a timeout, and go on
      * through another node, so in a cluster a long pause is enough.
