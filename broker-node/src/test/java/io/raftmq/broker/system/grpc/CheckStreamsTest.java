@@ -10,6 +10,10 @@ import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.broker.gateway.grpc.proto.ClientType;
 import io.raftmq.broker.gateway.grpc.proto.Code;
 import io.raftmq.broker.gateway.grpc.proto.MessageType;
+import io.raftmq.broker.gateway.grpc.proto.TelemetryCommand;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.AlterConfigRequest;
+import io.raftmq.client.wire.proto.ConfigChange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,10 +64,42 @@ class CheckStreamsTest {
         }
     }
 
+    @Test
+    void aStreamThatPredatesNamespacesIsNotAskedUnderTheFullName(@TempDir Path dir) throws Exception {
+        var settings = Map.of("grpc.port", "0", "rocketmq.transaction-first-check", "1s");
+        try (TestCluster cluster = new TestCluster(dir, 1, settings)) {
+            cluster.awaitPreferredLeader(cluster.createTopic("prod%orders", 1));
+            connect(cluster.node(1), "prod");
+            AlterConfigRequest separate = AlterConfigRequest.newBuilder()
+                    .addChanges(ConfigChange.newBuilder()
+                            .setKey("rocketmq.namespaces")
+                            .setValue("true"))
+                    .build();
+            assertThat(cluster.askUntilDecided(ApiKey.ALTER_CONFIG, separate).failed())
+                    .isFalse();
+            connect(cluster.node(1), "prod");
+            sendHalf(1);
+
+            Nodes.await("a check", () -> streams.stream().anyMatch(stream -> !stream.responses.isEmpty()));
+            assertThat(streams.get(0).responses).isEmpty();
+            assertThat(TelemetryCommand.parseFrom(streams.get(1).next())
+                            .getRecoverOrphanedTransactionCommand()
+                            .getMessage()
+                            .getTopic()
+                            .getName())
+                    .isEqualTo("orders");
+        }
+    }
+
     private void connect(BrokerNode node) throws Exception {
+        connect(node, "");
+    }
+
+    private void connect(BrokerNode node, String namespace) throws Exception {
         GrpcProbe connection = new GrpcProbe(node, null);
         connections.add(connection);
-        connection.headers.putAll(Map.of("x-mq-client-id", "producer", "x-mq-language", "JAVA"));
+        connection.headers.putAll(
+                Map.of("x-mq-client-id", "producer", "x-mq-language", "JAVA", "x-mq-namespace", namespace));
         GrpcProbe.Call stream = connection.open("Telemetry", requests.settings(ClientType.PRODUCER));
         stream.next();
         streams.add(stream);

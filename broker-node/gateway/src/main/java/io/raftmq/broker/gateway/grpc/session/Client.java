@@ -150,10 +150,13 @@ public final class Client implements LeaseClient {
         return type.cast(roles.get(type));
     }
 
-    /** The client's newest open telemetry stream on this connection. */
+    /**
+     * The client's newest open telemetry stream on this connection. Null also from a change of {@code rocketmq.namespaces} until the
+     * client's next call, since a transaction check would name a topic that the application does not know.
+     */
     public @Nullable Rpc telemetry() {
         streams.removeIf(stream -> !stream.isOpen());
-        return streams.isEmpty() ? null : streams.get(streams.size() - 1);
+        return streams.isEmpty() || names.isOutdated() ? null : streams.get(streams.size() - 1);
     }
 
     /**
