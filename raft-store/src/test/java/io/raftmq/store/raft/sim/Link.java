@@ -13,9 +13,9 @@ import io.raftmq.store.transport.frame.FrameCodec;
 import io.raftmq.store.transport.frame.FrameKind;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -121,6 +121,11 @@ final class Link {
     @SuppressWarnings("ReferenceEquality")
     private void deliver(Exchange exchange, long correlation, byte[] bytes) throws IOException {
         Message admitted = exchange.group.tap.admitted(from, to, exchange.request);
+        // While this thread was descheduled, a history may have cut the link and then ended the stall that held the request.
+        if (!requests.isOpen()) {
+            requests.putBack(() -> deliver(exchange, correlation, bytes));
+            return;
+        }
         if (admitted == exchange.request) {
             write(exchange, correlation, bytes);
             if (admitted instanceof InstallSnapshotRequest && exchange.group.tap.repeatsInstalls) {
@@ -217,7 +222,7 @@ final class Link {
     private final class Direction {
         private final char source;
         private final char target;
-        private final Queue<Delayed> backlog = new ArrayDeque<>();
+        private final Deque<Delayed> backlog = new ArrayDeque<>();
         private boolean draining;
 
         Direction(char source, char target) {
@@ -244,6 +249,11 @@ final class Link {
             } else {
                 resume();
             }
+        }
+
+        synchronized void putBack(Delivery delivery) {
+            backlog.addFirst(new Delayed(System.nanoTime(), delivery));
+            resume();
         }
 
         synchronized void resume() {
