@@ -11,8 +11,11 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,14 +28,38 @@ class SimulationReplayTest {
     @Test
     void aSeedRepeatsAFailoverExactly(@TempDir Path directory) throws Exception {
         assumeTrue(Simulation.isActive());
-        assertThat(run(directory.resolve("a"))).isEqualTo(run(directory.resolve("b")));
+        List<String> first = run(directory.resolve("a"));
+        List<String> second = run(directory.resolve("b"));
+        assertThat(result(first)).as(() -> divergence(first, second)).isEqualTo(result(second));
     }
 
-    /** Runs {@link #main} in a new JVM with this one's flags. */
-    private static String run(Path directory) throws Exception {
+    private static String result(List<String> output) {
+        return output.stream()
+                .filter(line -> line.startsWith(RESULT))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The turns around the first one that differs. A divergence may not repeat, so its message must show where it began. */
+    private static String divergence(List<String> first, List<String> second) {
+        String[] a = turns(first);
+        String[] b = turns(second);
+        int from = Math.max(0, Arrays.mismatch(a, b) - 5);
+        return Stream.of(a, b)
+                .map(turns -> Arrays.stream(turns).skip(from).limit(12).collect(Collectors.joining("\n")))
+                .collect(Collectors.joining("\nagainst\n"));
+    }
+
+    private static String[] turns(List<String> output) {
+        return output.stream().filter(line -> line.startsWith("turn ")).toArray(String[]::new);
+    }
+
+    /** Runs {@link #main} in a new JVM with this one's flags, and returns its output. */
+    private static List<String> run(Path directory) throws Exception {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-Dsimulation.seed=" + Scheduler.SEED, "-Dsimulation.epoch=" + Clocks.EPOCH_MILLIS));
+        command.add("-Dsimulation.trace=true");
         // The seed does not fix when a collection clears the log's weakly held entries, which are then read from disk.
         command.addAll(List.of("-XX:-UseSerialGC", "-XX:+UseEpsilonGC", "-Xmx2g"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), SimulationReplayTest.class.getName()));
@@ -45,10 +72,7 @@ class SimulationReplayTest {
         int status = process.waitFor();
         String output = Files.readString(log);
         assertThat(status).as(output).isZero();
-        return output.lines()
-                .filter(line -> line.startsWith(RESULT))
-                .findFirst()
-                .orElseThrow();
+        return output.lines().toList();
     }
 
     public static void main(String[] arguments) throws Exception {

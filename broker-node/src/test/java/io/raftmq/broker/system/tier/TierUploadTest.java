@@ -142,7 +142,10 @@ class TierUploadTest {
             send("ticks", 1, 10);
             tier.awaitArchived("ticks");
         }
-        assertThat(figure(id, Archive::archivedBytes)).isBetween(400_000L, 650_000L);
+        // The timer's rewritten body stays local, and need not have been uploaded as well.
+        assertThat(figure(id, Archive::archivedBytes)).isBetween(300_000L, 650_000L);
+        long pending = tier.onLeader(id, machine -> machine.waiting().pendingTimers());
+        assertThat(pending).isEqualTo(1);
     }
 
     @Test
