@@ -121,7 +121,7 @@ final class Link {
     @SuppressWarnings("ReferenceEquality")
     private void deliver(Exchange exchange, long correlation, byte[] bytes) throws IOException {
         Message admitted = exchange.group.tap.admitted(from, to, exchange.request);
-        // While this thread was descheduled, a history may have cut the link and then ended the stall that held the request.
+        // While this thread was descheduled, a history may have cut the link and then ended the request's stall.
         if (!requests.isOpen()) {
             requests.putBack(() -> deliver(exchange, correlation, bytes));
             return;
