@@ -98,8 +98,22 @@ function assertBodies(messages, expected) {
   assert.deepEqual(first, expected.filter(body => first.includes(body)));
 }
 
+/** A node confirms some refusals with the metadata leader. During an election it has no answer yet, and says so. */
+function assertRefused(request, code) {
+  return until(`refusal ${code}`, () => request().then(
+    () => assert.fail('the request was accepted'),
+    error => {
+      const refusal = error.cause ?? error;
+      if (refusal.message.includes('cannot confirm its metadata')) {
+        return false;
+      }
+      assert.equal(refusal.code, code, refusal.message);
+      return true;
+    }));
+}
+
 function bodies(messages) {
   return messages.map(message => message.body.toString());
 }
 
-module.exports = { Clients, INVISIBLE_MS, LONG_MS, assertBodies, bodies, receive, until };
+module.exports = { Clients, INVISIBLE_MS, LONG_MS, assertBodies, assertRefused, bodies, receive, until };

@@ -8,7 +8,7 @@ const { Writable } = require('node:stream');
 const { describe, it } = require('node:test');
 const { ConsumeResult, ConsumeResultSuspend, FilterExpression, LitePushConsumerImpl } = require('rocketmq-client-nodejs');
 const { Code, FilterType, TransactionResolution } = require('rocketmq-client-nodejs/proto/apache/rocketmq/v2/definition_pb');
-const { Clients, INVISIBLE_MS, LONG_MS, assertBodies, bodies, receive, until } = require('./clients');
+const { Clients, INVISIBLE_MS, LONG_MS, assertBodies, assertRefused, bodies, receive, until } = require('./clients');
 
 describe('rocketmq-client-nodejs', { concurrency: true }, () => {
   it('keeps every field of a message', async test => {
@@ -227,20 +227,23 @@ describe('rocketmq-client-nodejs', { concurrency: true }, () => {
   it('reports what the node refuses', async test => {
     const clients = new Clients(test, 'refused');
     const producer = await clients.producer();
-    const lite = new LitePushConsumerImpl({
-      ...clients.connection(),
-      consumerGroup: clients.topic,
-      bindTopic: clients.topic,
-      messageListener: { consume: async () => ConsumeResult.SUCCESS },
-    });
-    test.after(() => {
-      // The client reopens a refused stream even after its shutdown, which would keep this process alive.
-      lite.createTelemetryStream = () => new Writable({ objectMode: true, write: (command, encoding, done) => done() });
-      return lite.shutdown();
-    });
+    const startLite = () => {
+      const lite = new LitePushConsumerImpl({
+        ...clients.connection(),
+        consumerGroup: clients.topic,
+        bindTopic: clients.topic,
+        messageListener: { consume: async () => ConsumeResult.SUCCESS },
+      });
+      test.after(() => {
+        // The client reopens a refused stream even after its shutdown, which would keep this process alive.
+        lite.createTelemetryStream = () => new Writable({ objectMode: true, write: (command, encoding, done) => done() });
+        return lite.shutdown();
+      });
+      return lite.startup();
+    };
 
-    await assert.rejects(producer.send(clients.message('x', { tag: 'a|b' })), { code: Code.ILLEGAL_MESSAGE_TAG });
-    await assert.rejects(producer.send(clients.message('x', { liteTopic: 'lite' })), { code: Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE });
-    await assert.rejects(lite.startup(), error => error.cause.code === Code.ILLEGAL_CONSUMER_GROUP);
+    await assertRefused(() => producer.send(clients.message('x', { tag: 'a|b' })), Code.ILLEGAL_MESSAGE_TAG);
+    await assertRefused(() => producer.send(clients.message('x', { liteTopic: 'lite' })), Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE);
+    await assertRefused(startLite, Code.ILLEGAL_CONSUMER_GROUP);
   });
 });
