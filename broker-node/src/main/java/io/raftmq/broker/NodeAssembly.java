@@ -12,6 +12,7 @@ import io.raftmq.broker.cluster.MetadataFreshness;
 import io.raftmq.broker.cluster.NodeAddresses;
 import io.raftmq.broker.cluster.NodeAgent;
 import io.raftmq.broker.cluster.PartitionReports;
+import io.raftmq.broker.cluster.ReturnCheck;
 import io.raftmq.broker.cluster.clock.ClusterClock;
 import io.raftmq.broker.cluster.identity.DataDirectory;
 import io.raftmq.broker.cluster.identity.IdentityException;
@@ -307,6 +308,15 @@ final class NodeAssembly {
                         () -> network.links().matrix().unreached(),
                         stopNode),
                 NodeAgent::close);
+        new ReturnCheck(
+                        config,
+                        storage.self().incarnation(),
+                        meta,
+                        network.links(),
+                        storage.metaForwarder(),
+                        agent,
+                        storage.timer())
+                .start();
 
         PartitionHost host = closing.add(new PartitionHost(
                 store,

@@ -9,6 +9,7 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.ForwardRequest;
+import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.Node;
@@ -39,6 +40,7 @@ public final class MetadataForwarder {
     private final Duration timeout;
     private final ScheduledExecutorService timer;
     private final BooleanSupplier cutOff;
+    private volatile Optional<NodeInfo> reportedLeader = Optional.empty();
 
     /**
      * @param timeout the longest a request waits
@@ -102,6 +104,11 @@ public final class MetadataForwarder {
         return MetaFailures.of(thrown, meta.image());
     }
 
+    /** Names the leader for as long as this node's own replica knows none. See {@link ReturnCheck}. */
+    void useWhileLeaderless(Optional<NodeInfo> leader) {
+        reportedLeader = leader;
+    }
+
     /** A request on its way to whoever leads. */
     private record Question<Q extends Message, T extends Message>(
             ApiKey<Q, T> api, Q request, long deadline, BooleanSupplier hopeless, CompletableFuture<T> result) {
@@ -137,11 +144,12 @@ public final class MetadataForwarder {
             return callHere(question.api, question.request);
         }
         int leader = meta.leaderNode();
-        Optional<Endpoint> endpoint = meta.image()
-                .node(leader)
-                .map(Node::client)
-                .filter(known -> known.port() > 0)
-                .or(() -> initial(leader));
+        Optional<Endpoint> endpoint = endpoint(leader);
+        NodeInfo reported = reportedLeader.orElse(null);
+        if (endpoint.isEmpty() && reported != null) {
+            leader = reported.getId();
+            endpoint = Optional.of(new Endpoint(reported.getHost(), reported.getPort()));
+        }
         if (endpoint.isEmpty()) {
             return CompletableFuture.failedFuture(
                     new MetaException(ErrorCode.NOT_META_LEADER, "the metadata group has no known leader"));
@@ -186,6 +194,14 @@ public final class MetadataForwarder {
         } else {
             timer.schedule(() -> giveUpOnceDeposed(asked, answer), RETRY_MS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    private Optional<Endpoint> endpoint(int id) {
+        return meta.image()
+                .node(id)
+                .map(Node::client)
+                .filter(known -> known.port() > 0)
+                .or(() -> initial(id));
     }
 
     private Optional<Endpoint> initial(int id) {

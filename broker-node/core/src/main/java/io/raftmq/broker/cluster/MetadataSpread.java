@@ -17,7 +17,7 @@ public final class MetadataSpread {
     private static final Duration WAIT = Duration.ofSeconds(1);
 
     /** A node catches up before it says that a topic does not exist, and none can have this name. */
-    private static final MetadataRequest LOOK_UP =
+    static final MetadataRequest LOOK_UP =
             MetadataRequest.newBuilder().addTopics("no topic").build();
 
     private MetadataSpread() {}

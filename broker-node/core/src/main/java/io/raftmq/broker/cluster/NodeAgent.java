@@ -115,6 +115,11 @@ public final class NodeAgent {
         closed = true;
     }
 
+    /** Tells the node to stop. */
+    void stop(String reason) {
+        stopNode.accept(reason);
+    }
+
     private void register() {
         gateway.call(ApiKey.REGISTER_NODE, registration)
                 .whenCompleteAsync(

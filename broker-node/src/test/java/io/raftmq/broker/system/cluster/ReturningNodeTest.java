@@ -1,0 +1,93 @@
+package io.raftmq.broker.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftmq.broker.BrokerNode;
+import io.raftmq.broker.config.BrokerConfig;
+import io.raftmq.broker.fixture.Nodes;
+import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.NodeInfo;
+import io.raftmq.client.wire.proto.RemoveNodeRequest;
+import io.raftmq.store.GroupId;
+import io.raftmq.store.Membership;
+import io.raftmq.store.RaftGroup;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node starts with a data directory whose replica has left the metadata group. */
+@Tag("cluster")
+class ReturningNodeTest {
+    @TempDir
+    Path dir;
+
+    @Test
+    void theOriginalDirectoryRejoinsAfterAStartWithAnEmptyOne() throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 3, Map.of())) {
+            long uid = cluster.createTopic("t", 1);
+            cluster.produce(uid, 0);
+            cluster.stop(3);
+            Path original = Files.move(cluster.directory(3), dir.resolve("original"));
+            cluster.start(3);
+            awaitVoter(cluster, 3, 1);
+            cluster.produce(uid, 1);
+            cluster.abort(3);
+            Files.move(cluster.directory(3), dir.resolve("mistaken"));
+            Files.move(original, cluster.directory(3));
+
+            cluster.start(3);
+
+            awaitVoter(cluster, 3, 0);
+            cluster.produce(uid, 2);
+            assertThat(cluster.fetchAll(uid)).containsExactlyElementsOf(TestCluster.bodies(3));
+        }
+    }
+
+    @ParameterizedTest(name = "node {0}")
+    @ValueSource(ints = {3, 4})
+    void aRemovedNodeStopsAndIsNotAddedAgain(int id) throws Exception {
+        try (TestCluster cluster = new TestCluster(dir, 3, Map.of())) {
+            cluster.join(4);
+            BrokerConfig config = cluster.node(id).view().config();
+            cluster.stop(id);
+            RemoveNodeRequest remove =
+                    RemoveNodeRequest.newBuilder().setNodeId(id).build();
+            Nodes.await(
+                    "removed", () -> !cluster.ask(ApiKey.REMOVE_NODE, remove).failed());
+            RaftGroup metadata =
+                    cluster.node(1).view().store().group(GroupId.METADATA).orElseThrow();
+            Nodes.await("its replica has left", () -> {
+                Membership members = metadata.membership();
+                return Stream.concat(members.voters().stream(), members.learners().stream())
+                        .noneMatch(peer -> peer.port() == config.raftPort());
+            });
+
+            CompletableFuture<String> stopped = new CompletableFuture<>();
+            try (BrokerNode _ = Nodes.start(cluster.host(id), config, stopped::complete)) {
+                Nodes.await("stopped", stopped::isDone);
+            }
+
+            assertThat(stopped.get()).contains("node " + id + " was removed from the cluster");
+            assertThat(cluster.metadata().getNodesList())
+                    .extracting(NodeInfo::getId)
+                    .hasSize(3)
+                    .doesNotContain(id);
+        }
+    }
+
+    private static void awaitVoter(TestCluster cluster, int id, int incarnation) throws Exception {
+        Nodes.await(
+                "incarnation " + incarnation + " of node " + id + " votes",
+                () -> cluster.metadata().getNodesList().stream()
+                        .anyMatch(node ->
+                                node.getId() == id && node.getIncarnation() == incarnation && node.getMetaVoter()));
+    }
+}
