@@ -215,7 +215,8 @@ final class CommitLogTest {
         long before = log.usage().bytesOnDisk();
         LogSlice slice = log.group(A).slice(1);
         log.group(A).truncatePrefix(301);
-        assertThat(log.reclaim(0)).isGreaterThan(100_000);
+        log.reclaim(0); // the writer may have done so already
+        assertThat(log.usage().bytesOnDisk()).isLessThan(before - 100_000);
         assertThat(directory.resolve(Segment.name(0))).exists();
         ByteBuffer payload = ByteBuffer.allocate(slice.length());
         slice.channel().read(payload, slice.position());
