@@ -89,10 +89,8 @@ final class DiskFullTest {
         group.appendEssential(Entries.run(ordinary + 2, ordinary + 4, 2, 500), true);
         assertThat(fill(group, false)).isEqualTo(ordinary + 4);
 
-        long before = log.usage().bytesOnDisk();
         group.truncatePrefix(ordinary - 3);
-        log.reclaim(0); // the writer may have done so already
-        assertThat(log.usage().bytesOnDisk()).isLessThan(before - 2 * SEGMENT);
+        assertThat(log.reclaim(0)).isGreaterThan(2 * SEGMENT);
         assertThat(log.usage().bytesOnDisk()).isLessThanOrEqualTo(8 * SEGMENT);
         assertThat(fill(group, false)).isGreaterThan(ordinary + 40);
         assertThat(faults.fatal).isEmpty();
