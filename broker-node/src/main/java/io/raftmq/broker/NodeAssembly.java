@@ -308,15 +308,7 @@ final class NodeAssembly {
                         () -> network.links().matrix().unreached(),
                         stopNode),
                 NodeAgent::close);
-        new ReturnCheck(
-                        config,
-                        storage.self().incarnation(),
-                        meta,
-                        network.links(),
-                        storage.metaForwarder(),
-                        agent,
-                        storage.timer())
-                .start();
+        new ReturnCheck(config, meta, network.links(), storage.metaForwarder(), agent).start(storage.timer());
 
         PartitionHost host = closing.add(new PartitionHost(
                 store,

@@ -6,6 +6,7 @@ import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.meta.limit.Limit;
 import io.raftmq.meta.model.Directory;
+import io.raftmq.meta.model.DirectoryRefusals;
 import io.raftmq.meta.model.Endpoint;
 import io.raftmq.meta.model.MetaException;
 import io.raftmq.meta.model.MetadataImage;
@@ -57,6 +58,10 @@ final class Registration {
                 true,
                 known.map(Node::draining).orElse(false),
                 info.getMaxFeatureLevel());
+        if (request.hasIncarnation() && request.getIncarnation() != node.incarnation()) {
+            throw Bounds.invalid(
+                    known.isEmpty() ? DirectoryRefusals.removed(node.id()) : DirectoryRefusals.unknown(node.id()));
+        }
         return node.withEndpoints(endpoints(node, info.getRaft(), info.getListenersList(), image));
     }
 

@@ -87,6 +87,27 @@ class NodeRulesTest {
     }
 
     @Test
+    void theDirectoryOfARemovedNodeIsRefusedAndChangesNothing() {
+        World world = World.of(3);
+        RegisterNodeRequest old = registration(3, directory(3, 0), "").toBuilder()
+                .setIncarnation(0)
+                .build();
+        world.kill(3);
+        world.ask(ApiKey.REGISTER_NODE, old);
+        world.kill(3);
+        world.ask(
+                ApiKey.REMOVE_NODE, RemoveNodeRequest.newBuilder().setNodeId(3).build());
+
+        refused(ErrorCode.INVALID_ARGUMENT, () -> world.ask(ApiKey.REGISTER_NODE, old));
+        assertThat(world.image.node(3)).isEmpty();
+
+        world.register(3, directory(3, 1), "");
+        world.kill(3);
+        refused(ErrorCode.INVALID_ARGUMENT, () -> world.ask(ApiKey.REGISTER_NODE, old));
+        assertThat(world.image.node(3).orElseThrow().peer()).isEqualTo(peer(3, 1));
+    }
+
+    @Test
     void silenceKillsAndAHeartbeatRevives() {
         World world = World.of(3);
         world.kill(3);

@@ -7,10 +7,12 @@ import io.raftmq.client.wire.proto.DamagedReplica;
 import io.raftmq.client.wire.proto.DiskUsage;
 import io.raftmq.client.wire.proto.Failure;
 import io.raftmq.client.wire.proto.NodeHeartbeatRequest;
+import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.RegisterNodeRequest;
 import io.raftmq.client.wire.proto.RegisterNodeResponse;
 import io.raftmq.client.wire.proto.ReplicaSize;
-import io.raftmq.store.Corruption;
+import io.raftmq.meta.model.DirectoryRefusals;
+import io.raftmq.meta.model.Endpoint;
 import io.raftmq.store.GroupId;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +47,6 @@ public final class NodeAgent {
     private static final long ID_IN_USE_PATIENCE_MS = 13_000;
 
     private final RegisterNodeRequest registration;
-    private final int incarnation;
     private final MetadataForwarder gateway;
     private final ScheduledExecutorService timer;
     private final IntSupplier diskUsedPercent;
@@ -80,8 +81,7 @@ public final class NodeAgent {
             Supplier<Set<GroupId>> damaged,
             Supplier<List<Integer>> unreached,
             Consumer<String> stopNode) {
-        this.registration = registration;
-        this.incarnation = incarnation;
+        this.registration = registration.toBuilder().setIncarnation(incarnation).build();
         this.gateway = gateway;
         this.timer = timer;
         this.diskUsedPercent = diskUsedPercent;
@@ -115,6 +115,13 @@ public final class NodeAgent {
         closed = true;
     }
 
+    /** Whether the cluster knows this node by another data directory or Raft address. */
+    boolean isReplacedBy(NodeInfo node) {
+        return node.getIncarnation() != registration.getIncarnation()
+                || !Endpoint.parse(node.getRaft())
+                        .equals(Endpoint.parse(registration.getNode().getRaft()));
+    }
+
     /** Tells the node to stop. */
     void stop(String reason) {
         stopNode.accept(reason);
@@ -134,10 +141,9 @@ public final class NodeAgent {
     }
 
     private void registered(RegisterNodeResponse answer) {
-        if (answer.getIncarnation() != incarnation) {
-            stopNode.accept("this data directory is registered as incarnation " + answer.getIncarnation()
-                    + " but contains incarnation " + incarnation
-                    + ": check that data.dir is this node's current directory and not a copy. " + Corruption.ADVICE);
+        if (answer.getIncarnation() != registration.getIncarnation()) {
+            // A leader of release 0.4.0 or earlier does not check this.
+            stopNode.accept(DirectoryRefusals.unknown(registration.getNode().getId()));
             return;
         }
         LOG.info("node {}: registered, epoch {}", registration.getNode().getId(), answer.getEpoch());

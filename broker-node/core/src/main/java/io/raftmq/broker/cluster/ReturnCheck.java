@@ -6,59 +6,50 @@ import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.ErrorCode;
 import io.raftmq.client.wire.proto.MetadataResponse;
 import io.raftmq.client.wire.proto.NodeInfo;
+import io.raftmq.meta.model.DirectoryRefusals;
 import io.raftmq.meta.model.Endpoint;
+import io.raftmq.meta.model.Node;
 import io.raftmq.meta.runtime.MetadataService;
+import io.raftmq.store.threads.Periodic;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out whether this node was removed, or its data directory replaced, while it was down. Its metadata replica has then left the
- * group and never hears of a leader, so the other nodes are asked until it does. A removed node stops. A replaced directory is told
- * the leader, which accepts it again unless the replacement is running. Runs on the node's timer.
+ * Finds out whether this node was removed, or its data directory replaced, while it was down or cut off. Its metadata replica has then
+ * left the group and never hears of a leader, so the other nodes are asked while it knows none. A removed node stops. A replaced
+ * directory is told the leader, which accepts it again unless the replacement is running. Runs on the node's timer.
  */
 public final class ReturnCheck {
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final BrokerConfig config;
-    private final int incarnation;
     private final MetadataService meta;
     private final PeerLinks links;
     private final MetadataForwarder forwarder;
     private final NodeAgent agent;
-    private final ScheduledExecutorService timer;
     private boolean replaced;
-    private boolean done;
 
     public ReturnCheck(
-            BrokerConfig config,
-            int incarnation,
-            MetadataService meta,
-            PeerLinks links,
-            MetadataForwarder forwarder,
-            NodeAgent agent,
-            ScheduledExecutorService timer) {
+            BrokerConfig config, MetadataService meta, PeerLinks links, MetadataForwarder forwarder, NodeAgent agent) {
         this.config = config;
-        this.incarnation = incarnation;
         this.meta = meta;
         this.links = links;
         this.forwarder = forwarder;
         this.agent = agent;
-        this.timer = timer;
     }
 
-    public void start() {
-        if (!timer.isShutdown()) {
-            timer.schedule(this::ask, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        }
+    public void start(ScheduledExecutorService timer) {
+        Periodic.start(timer, () -> ask(timer), INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private void ask() {
+    private void ask(Executor timer) {
         if (agent.hasEnded() || meta.leader().isPresent()) {
-            done = true;
+            replaced = false;
             forwarder.useWhileLeaderless(Optional.empty());
             return;
         }
@@ -66,11 +57,10 @@ public final class ReturnCheck {
             var unused = links.call(other.host(), other.port(), ApiKey.METADATA, MetadataSpread.LOOK_UP, INTERVAL)
                     .thenAcceptAsync(this::heard, timer);
         }
-        start();
     }
 
     private Set<Endpoint> others() {
-        Set<Endpoint> others = new HashSet<>();
+        Set<Endpoint> others = new LinkedHashSet<>();
         config.otherInitialNodes().forEach(node -> others.add(new Endpoint(node.host(), node.clientPort())));
         meta.image().nodes().values().stream()
                 .filter(node -> node.id() != config.nodeId() && node.registered())
@@ -80,32 +70,22 @@ public final class ReturnCheck {
 
     private void heard(MetadataResponse cluster) {
         boolean upToDate = ErrorCode.of(cluster.getTopics(0).getError()) == ErrorCode.UNKNOWN_TOPIC;
-        if (done || agent.hasEnded() || !upToDate) {
+        if (agent.hasEnded()
+                || !upToDate
+                || cluster.getMetadataIndex() < meta.image().index()) {
             return;
         }
         Optional<NodeInfo> self = node(cluster, config.nodeId());
-        if (self.isEmpty() && hasRegistered()) {
-            agent.stop("node " + config.nodeId()
-                    + " was removed from the cluster: to add it again, start it with an empty data directory");
+        // A founder is not listed before its first registration.
+        if (self.isEmpty()
+                && meta.image().node(config.nodeId()).filter(Node::registered).isPresent()) {
+            agent.stop(DirectoryRefusals.removed(config.nodeId()));
             return;
         }
-        replaced |= self.filter(this::isAnotherDirectory).isPresent();
+        replaced |= self.filter(agent::isReplacedBy).isPresent();
         if (replaced) {
             forwarder.useWhileLeaderless(node(cluster, cluster.getMetaLeader()));
         }
-    }
-
-    /** A founder is not listed before its first registration. */
-    private boolean hasRegistered() {
-        return meta.image()
-                .node(config.nodeId())
-                .filter(node -> node.registered())
-                .isPresent();
-    }
-
-    private boolean isAnotherDirectory(NodeInfo node) {
-        return node.getIncarnation() != incarnation
-                || !Endpoint.parse(node.getRaft()).equals(new Endpoint(config.advertisedHost(), config.raftPort()));
     }
 
     private static Optional<NodeInfo> node(MetadataResponse cluster, int id) {

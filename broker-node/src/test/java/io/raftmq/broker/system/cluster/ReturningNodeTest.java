@@ -1,6 +1,7 @@
 package io.raftmq.broker.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.config.BrokerConfig;
@@ -9,6 +10,7 @@ import io.raftmq.broker.fixture.TestCluster;
 import io.raftmq.client.wire.ApiKey;
 import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
+import io.raftmq.simulation.Simulation;
 import io.raftmq.store.GroupId;
 import io.raftmq.store.Membership;
 import io.raftmq.store.RaftGroup;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node starts with a data directory whose replica has left the metadata group. */
+/** A node returns after its replica has left the metadata group. */
 @Tag("cluster")
 class ReturningNodeTest {
     @TempDir
@@ -51,36 +54,65 @@ class ReturningNodeTest {
         }
     }
 
+    /** Node 3 votes in the metadata group, and node 4 is a learner. */
     @ParameterizedTest(name = "node {0}")
     @ValueSource(ints = {3, 4})
-    void aRemovedNodeStopsAndIsNotAddedAgain(int id) throws Exception {
+    void aNodeThatWasRemovedWhileItWasDownStops(int id) throws Exception {
         try (TestCluster cluster = new TestCluster(dir, 3, Map.of())) {
             cluster.join(4);
             BrokerConfig config = cluster.node(id).view().config();
             cluster.stop(id);
-            RemoveNodeRequest remove =
-                    RemoveNodeRequest.newBuilder().setNodeId(id).build();
-            Nodes.await(
-                    "removed", () -> !cluster.ask(ApiKey.REMOVE_NODE, remove).failed());
-            RaftGroup metadata =
-                    cluster.node(1).view().store().group(GroupId.METADATA).orElseThrow();
-            Nodes.await("its replica has left", () -> {
-                Membership members = metadata.membership();
-                return Stream.concat(members.voters().stream(), members.learners().stream())
-                        .noneMatch(peer -> peer.port() == config.raftPort());
-            });
+            remove(cluster, config);
 
             CompletableFuture<String> stopped = new CompletableFuture<>();
             try (BrokerNode _ = Nodes.start(cluster.host(id), config, stopped::complete)) {
-                Nodes.await("stopped", stopped::isDone);
+                assertStopsAsRemoved(cluster, id, stopped);
             }
-
-            assertThat(stopped.get()).contains("node " + id + " was removed from the cluster");
-            assertThat(cluster.metadata().getNodesList())
-                    .extracting(NodeInfo::getId)
-                    .hasSize(3)
-                    .doesNotContain(id);
         }
+    }
+
+    @ParameterizedTest(name = "node {0}")
+    @ValueSource(ints = {3, 4})
+    void aNodeThatWasRemovedWhileItWasCutOffStops(int id) throws Exception {
+        assumeTrue(Simulation.isActive());
+        try (TestCluster cluster = new TestCluster(dir, 3, Map.of())) {
+            cluster.join(4);
+            BrokerConfig config = cluster.node(id).view().config();
+            cluster.abort(id);
+            CompletableFuture<String> stopped = new CompletableFuture<>();
+            try (BrokerNode node = Nodes.start(cluster.host(id), config, stopped::complete)) {
+                Nodes.await("ready", () -> node.view().notReadyBecause().isEmpty());
+                IntStream.of(1, 2, 7 - id).forEach(other -> cluster.host(id).cutOff(cluster.host(other)));
+                remove(cluster, config);
+
+                IntStream.of(1, 2, 7 - id).forEach(other -> cluster.host(id).reconnect(cluster.host(other)));
+
+                assertStopsAsRemoved(cluster, id, stopped);
+            }
+        }
+    }
+
+    /** Returns once the node's replica has left the metadata group. */
+    private static void remove(TestCluster cluster, BrokerConfig node) throws Exception {
+        RemoveNodeRequest remove =
+                RemoveNodeRequest.newBuilder().setNodeId(node.nodeId()).build();
+        Nodes.await("removed", () -> !cluster.ask(ApiKey.REMOVE_NODE, remove).failed());
+        RaftGroup metadata =
+                cluster.node(1).view().store().group(GroupId.METADATA).orElseThrow();
+        Nodes.await("its replica has left", () -> {
+            Membership members = metadata.membership();
+            return Stream.concat(members.voters().stream(), members.learners().stream())
+                    .noneMatch(peer -> peer.port() == node.raftPort());
+        });
+    }
+
+    private static void assertStopsAsRemoved(TestCluster cluster, int id, CompletableFuture<String> stopped)
+            throws Exception {
+        Nodes.await("stopped", stopped::isDone);
+        assertThat(stopped.get()).contains("node " + id + " was removed from the cluster");
+        assertThat(cluster.metadata().getNodesList())
+                .extracting(NodeInfo::getId)
+                .containsExactlyInAnyOrder(1, 2, 7 - id);
     }
 
     private static void awaitVoter(TestCluster cluster, int id, int incarnation) throws Exception {
