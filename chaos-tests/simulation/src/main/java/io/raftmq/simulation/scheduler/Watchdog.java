@@ -35,6 +35,7 @@ public final class Watchdog implements Runnable {
         Watchdog watchdog = new Watchdog();
         // Loading these classes later would change the identity hash codes that simulated threads get.
         ManagementFactory.getThreadMXBean().getThreadInfo(Thread.currentThread().threadId(), 1);
+        var unused = isInitializing(Thread.currentThread());
         Thread thread = new Thread(watchdog, "simulation-watchdog");
         thread.setDaemon(true);
         thread.start();
@@ -98,12 +99,26 @@ public final class Watchdog implements Runnable {
         return false;
     }
 
+    /** Also runs when a busy host starves the thread. It has no lambdas, since linking one draws identity hash codes. */
     private static boolean waitsForInitialization(Task task) {
-        return !info(task).isInNative()
-                && Scheduler.tasks().stream()
-                        .filter(other -> other != task)
-                        .flatMap(other -> Arrays.stream(other.thread.getStackTrace()))
-                        .anyMatch(frame -> frame.getMethodName().equals("<clinit>"));
+        if (info(task).isInNative()) {
+            return false;
+        }
+        for (Task other : Scheduler.tasks()) {
+            if (other != task && isInitializing(other.thread)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isInitializing(Thread thread) {
+        for (StackTraceElement frame : thread.getStackTrace()) {
+            if (frame.getMethodName().equals("<clinit>")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static ThreadInfo info(Task task) {
