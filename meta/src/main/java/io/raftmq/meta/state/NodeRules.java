@@ -175,7 +175,8 @@ final class NodeRules {
                 left == 0, "node " + node.id() + " still has " + Counts.of(left, "partition") + ": drain it first");
         Bounds.check(
                 !node.alive() && !memory.nodes().fresh(node.id(), now),
-                "node " + node.id() + " is alive and would register again: stop it first");
+                "node " + node.id()
+                        + " is alive; stop it first, and wait until raftmq cluster describe shows it as dead");
         return Decision.one(
                 MetaRecord.newBuilder().setNodeRemoved(NodeRemoved.newBuilder().setId(node.id())),
                 RemoveNodeResponse.getDefaultInstance());
