@@ -69,6 +69,9 @@ public final class ReturnCheck {
     }
 
     private void heard(MetadataResponse cluster) {
+        if (!cluster.getClusterId().equals(meta.image().clusterId())) {
+            return; // an old address may belong to another cluster now
+        }
         boolean upToDate = ErrorCode.of(cluster.getTopics(0).getError()) == ErrorCode.UNKNOWN_TOPIC;
         if (agent.hasEnded()
                 || !upToDate

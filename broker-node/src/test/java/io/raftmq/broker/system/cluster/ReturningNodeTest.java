@@ -7,7 +7,9 @@ import io.raftmq.broker.BrokerNode;
 import io.raftmq.broker.config.BrokerConfig;
 import io.raftmq.broker.fixture.Nodes;
 import io.raftmq.broker.fixture.TestCluster;
+import io.raftmq.broker.fixture.WireProbe;
 import io.raftmq.client.wire.ApiKey;
+import io.raftmq.client.wire.proto.CreateTopicRequest;
 import io.raftmq.client.wire.proto.NodeInfo;
 import io.raftmq.client.wire.proto.RemoveNodeRequest;
 import io.raftmq.simulation.Simulation;
@@ -90,6 +92,40 @@ class ReturningNodeTest {
                 assertStopsAsRemoved(cluster, id, stopped);
             }
         }
+    }
+
+    /** An address in cluster.initial may have been given to a node of another cluster. */
+    @Test
+    void aLeaderlessNodeDoesNotBelieveAnotherCluster() throws Exception {
+        assumeTrue(Simulation.isActive());
+        try (TestCluster cluster = new TestCluster(dir, 3, Map.of())) {
+            BrokerConfig config = cluster.node(3).view().config();
+            String port = Integer.toString(cluster.node(2).clientPort());
+            IntStream.of(1, 2, 3).forEach(cluster::abort);
+            BrokerConfig unrelated = Nodes.config(9, dir.resolve("other"), Map.of("client.port", port));
+            CompletableFuture<String> stopped = new CompletableFuture<>();
+            try (BrokerNode other = Nodes.start(unrelated);
+                    BrokerNode node = Nodes.start(cluster.host(3), config, stopped::complete);
+                    WireProbe probe = new WireProbe(other.clientPort())) {
+                for (int i = 0; i < 100 && metadataIndex(other) <= metadataIndex(node); i++) {
+                    probe.ask(
+                            ApiKey.CREATE_TOPIC,
+                            CreateTopicRequest.newBuilder()
+                                    .setName("t" + i)
+                                    .setPartitions(1)
+                                    .build());
+                }
+                assertThat(metadataIndex(other)).isGreaterThan(metadataIndex(node));
+
+                Thread.sleep(10_000);
+
+                assertThat(stopped).isNotDone();
+            }
+        }
+    }
+
+    private static long metadataIndex(BrokerNode node) {
+        return node.view().meta().image().index();
     }
 
     /** Returns once the node's replica has left the metadata group. */
