@@ -143,6 +143,11 @@ public record LinkMatrix(int self, Map<Integer, Member> members) {
                 && (reaches(self, node) || !detour(node).isEmpty());
     }
 
+    /** Whether this node can send a node no request, directly or through others. */
+    public boolean isOutOfReach(int node) {
+        return !reaches(self, node) && detour(node).isEmpty();
+    }
+
     /** The shortest path to a node that this one does not reach: the relays, then that node. Empty if none is needed or exists. */
     List<Integer> detour(int to) {
         if (reaches(self, to) || !isRunning(to)) {

@@ -167,6 +167,10 @@ public final class RoutedApi implements BrokerApi {
         return links.matrix().isBehindBrokenLink(node);
     }
 
+    boolean isOutOfReach(int node) {
+        return links.matrix().isOutOfReach(node);
+    }
+
     int nodeId() {
         return nodeId;
     }

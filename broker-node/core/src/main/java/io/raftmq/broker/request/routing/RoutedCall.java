@@ -128,13 +128,20 @@ final class RoutedCall<T extends Message> {
             }
         }
 
-        /** A frozen node neither responds nor closes its connections, so an attempt ends when another node takes over. */
+        /**
+         * A frozen or cut-off node neither responds nor closes its connections. An attempt therefore ends when another node takes over,
+         * or when a follower that a retry has asked turns out to be unreachable.
+         */
         private void checkLeader() {
             int leader = leader();
             if (leader != node && leader != leaderAtStart && leader != Replica.UNKNOWN_NODE) {
                 giveUp(
                         ErrorCode.NOT_LEADER,
                         "node " + node + " had not responded when node " + leader + " became leader");
+            } else if (leader != node && leader != Replica.UNKNOWN_NODE && api.isOutOfReach(node)) {
+                giveUp(
+                        ErrorCode.NOT_LEADER,
+                        "node " + node + " cannot be reached, and node " + leader + " is the leader");
             } else if (isUnavailable()) {
                 giveUp(
                         ErrorCode.NOT_LEADER,
@@ -211,10 +218,12 @@ final class RoutedCall<T extends Message> {
         }
         List<Replica> replicas = partition.replicas();
         // This node's replica does not hear of a leader behind a broken link.
-        return replicas.stream().anyMatch(replica -> replica.node() == api.nodeId())
-                        && replicas.stream().noneMatch(replica -> api.isBehindBrokenLink(replica.node()))
-                ? api.nodeId()
-                : replicas.get(failures / 2 % replicas.size()).node();
+        if (replicas.stream().anyMatch(replica -> replica.node() == api.nodeId())
+                && replicas.stream().noneMatch(replica -> api.isBehindBrokenLink(replica.node()))) {
+            return api.nodeId();
+        }
+        int next = replicas.get(failures / 2 % replicas.size()).node();
+        return leader != Replica.UNKNOWN_NODE && api.isOutOfReach(next) ? leader : next;
     }
 
     private @Nullable Partition partition() {
