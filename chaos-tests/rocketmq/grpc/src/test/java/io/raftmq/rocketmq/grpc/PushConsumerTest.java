@@ -53,8 +53,17 @@ class PushConsumerTest {
         }
         assertThat(admin().groupProgress(fixture.group, fixture.topic)).allMatch(each -> each.endOffset() > 0);
         var group = admin().describeGroup(fixture.group).orElseThrow();
-        assertThat(group.members()).hasSize(2);
         assertThat(group.settings().maxAttempts()).isEqualTo(17);
+        if (Simulation.isActive()) {
+            assertThat(group.members()).hasSize(2);
+        } else {
+            // After an election, the metadata leader learns of the members from their next heartbeats.
+            Fixture.await("both members", () -> members().size() == 2);
+        }
+    }
+
+    private List<String> members() {
+        return admin().describeGroup(fixture.group).orElseThrow().members();
     }
 
     private List<Long> leaderTerms() {
