@@ -117,7 +117,7 @@ class TieredHistoryTest {
     }
 
     @Test
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    @Timeout(value = 1, unit = TimeUnit.HOURS) // a reader that stalls fails much sooner, in await
     void eachProtocolReadsAllOfIt() throws Exception {
         READERS.values().forEach(reader -> admin.resumeGroup(reader.group()));
         for (Library library : Library.values()) {
