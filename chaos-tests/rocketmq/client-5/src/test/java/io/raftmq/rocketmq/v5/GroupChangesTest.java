@@ -179,8 +179,10 @@ class GroupChangesTest {
         await("all messages", () -> seen.size() == 4 + scheduled.size());
         topic.awaitConsumed(consumer);
         consumer.shutdown();
-        // The columns LAG and OUTSTANDING
-        String row = "(?s).*%RETRY%[^\n]* " + (scheduled.size() + 1) + " +" + scheduled.size() + " .*";
+        // The columns LAG and OUTSTANDING. On real time, retries with a short delay may be due by now.
+        boolean mayBeDue = laterLevel == TEN_SECONDS && !Simulation.isActive();
+        String outstanding = mayBeDue ? "\\d+" : Integer.toString(scheduled.size());
+        String row = "(?s).*%RETRY%[^\n]* " + (scheduled.size() + 1) + " +" + outstanding + " .*";
         await(
                 "the due retry, and the scheduled ones",
                 () -> Broker.shared().raftmq("group", "describe", group).matches(row));
