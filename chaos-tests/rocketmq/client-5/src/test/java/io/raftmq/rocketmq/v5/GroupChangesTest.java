@@ -175,6 +175,8 @@ class GroupChangesTest {
         topic.send("a", "done");
         topic.send("a", scheduled.toArray(String[]::new));
         topic.send("a", "due", "done too");
+        // A pull that is already waiting may still get a retry. Its offset must be committed with its next copy.
+        consumer.setAwaitTerminationMillisWhenShutdown(Clients.TIMEOUT_MS);
         consumer.start();
         await("all messages", () -> seen.size() == 4 + scheduled.size());
         topic.awaitConsumed(consumer);

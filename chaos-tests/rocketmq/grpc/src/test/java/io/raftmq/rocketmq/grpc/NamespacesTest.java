@@ -139,9 +139,8 @@ class NamespacesTest {
 
     private DefaultMQProducer classic(Consumer<DefaultMQProducer> settings) throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer("producers");
-        producer.setNamesrvAddr(broker.nameServers());
+        ClientSettings.configure(producer, broker.nameServers());
         producer.setInstanceName("namespaces" + clients.size());
-        producer.setSendMsgTimeout(30_000);
         settings.accept(producer);
         producer.start();
         clients.add(producer::shutdown);
