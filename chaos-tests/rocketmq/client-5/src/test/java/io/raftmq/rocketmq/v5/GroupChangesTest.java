@@ -181,10 +181,10 @@ class GroupChangesTest {
         await("all messages", () -> seen.size() == 4 + scheduled.size());
         topic.awaitConsumed(consumer);
         consumer.shutdown();
-        // The columns LAG and OUTSTANDING. On real time, retries with a short delay may be due by now.
+        // LAG and OUTSTANDING are columns 5 and 6. On real time, retries with a short delay may be due by now.
         boolean mayBeDue = laterLevel == TEN_SECONDS && !Simulation.isActive();
         String outstanding = mayBeDue ? "\\d+" : Integer.toString(scheduled.size());
-        String row = "(?s).*%RETRY%[^\n]* " + (scheduled.size() + 1) + " +" + outstanding + " .*";
+        String row = "(?s).*\n%RETRY%\\S+( +\\S+){3} +" + (scheduled.size() + 1) + " +" + outstanding + " .*";
         await(
                 "the due retry, and the scheduled ones",
                 () -> Broker.shared().raftmq("group", "describe", group).matches(row));
