@@ -9,13 +9,10 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.AbstractEventListener;
-import org.rocksdb.BackgroundErrorReason;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.CompressionType;
-import org.rocksdb.FlushJobInfo;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
@@ -120,7 +117,7 @@ final class Database implements AutoCloseable {
     }
 
     /** To be appended to a message; empty unless RocksDB found corruption. */
-    private static String corruptionAdvice(@Nullable Status status) {
+    static String corruptionAdvice(@Nullable Status status) {
         return status != null && status.getCode() == Status.Code.Corruption
                 ? ". RocksDB's files are corrupt. " + Corruption.ADVICE
                 : "";
@@ -280,45 +277,6 @@ final class Database implements AutoCloseable {
             throw new StateException("closing the state failed", e);
         } finally {
             gate.writeLock().unlock();
-        }
-    }
-
-    /** What RocksDB's own threads tell. */
-    private static final class BackgroundWork extends AbstractEventListener {
-        private final FaultHandler faults;
-        private final Room room;
-        private final Runnable beforeFlush;
-
-        BackgroundWork(FaultHandler faults, Room room, Runnable beforeFlush) {
-            super(EnabledEventCallback.ON_FLUSH_BEGIN, EnabledEventCallback.ON_BACKGROUND_ERROR);
-            this.faults = faults;
-            this.room = room;
-            this.beforeFlush = beforeFlush;
-        }
-
-        /** What is flushed takes no changes any more, and does not count before this returns. */
-        @Override
-        public void onFlushBegin(RocksDB db, FlushJobInfo flush) {
-            try {
-                beforeFlush.run();
-            } catch (RuntimeException e) {
-                faults.fatal("fsyncing the log before a state flush", e);
-            }
-        }
-
-        /**
-         * A failed flush or compaction: RocksDB has stopped taking writes, and the node must not go on. Unless the disk is full: then
-         * RocksDB tries again by itself, every five seconds. (A failed flush without a write-ahead log has a reason that RocksDB's Java
-         * side does not know; it prints an exception then, and whoever writes next is told the error.)
-         */
-        @Override
-        public void onBackgroundError(BackgroundErrorReason reason, Status error) {
-            if (Room.isMissing(error)) {
-                room.missed();
-                return;
-            }
-            faults.fatal(
-                    "RocksDB background work (" + reason + ")" + corruptionAdvice(error), new RocksDBException(error));
         }
     }
 }

@@ -76,6 +76,10 @@ final class HookInserter extends MethodVisitor {
             super.visitVarInsn(Opcodes.ALOAD, 0);
             call(Threads.class, "hasPendingInterrupt", "(Ljava/lang/Thread;)Z");
             super.visitInsn(Opcodes.IOR);
+        } else if (opcode == Opcodes.IRETURN && is("io/raftmq/store/state/BackgroundWork", "eventsCanHaveArguments")) {
+            // The substitute for onFlushBegin would fsync the log outside the simulation too.
+            super.visitInsn(Opcodes.ICONST_1);
+            super.visitInsn(Opcodes.IOR);
         }
         super.visitInsn(opcode);
     }
