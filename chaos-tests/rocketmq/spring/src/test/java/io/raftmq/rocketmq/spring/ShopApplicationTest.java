@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs the example as a process, with only the name server address changed. Its listeners start before their topics exist. */
+@Isolated("a starting JVM takes the CPU time that the nodes need to answer another test in time")
 class ShopApplicationTest {
     @Test
     void everyStepOfTheExampleWorks(@TempDir Path dir) throws Exception {
