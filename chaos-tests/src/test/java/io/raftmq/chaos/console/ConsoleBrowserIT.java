@@ -14,10 +14,12 @@ import io.raftmq.client.MessageView;
 import io.raftmq.client.Producer;
 import io.raftmq.client.ProducerOptions;
 import io.raftmq.client.RaftMqClient;
+import io.raftmq.client.RaftMqException;
 import io.raftmq.client.SimpleConsumer;
 import io.raftmq.client.SimpleConsumerOptions;
 import io.raftmq.client.StartFrom;
 import io.raftmq.client.TopicDescription;
+import io.raftmq.client.TopicPartition;
 import io.raftmq.client.TopicSettings;
 import io.raftmq.client.User;
 import io.raftmq.client.wire.scram.ClusterKey;
@@ -228,16 +230,13 @@ class ConsoleBrowserIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void anOpenPageFollowsALeaderThatIsKilled() {
-        // Until then the cluster may move the leader by itself.
-        Deadline.await(
-                PATIENCE,
-                () -> payments().leader() == payments().replicas().get(0),
-                () -> "the preferred leader: " + payments());
-        int leader = payments().leader();
+        int leader = payments().replicas().get(0);
         send("payments", "before");
         openAsBoss(leader % 3 + 1, "/topics/payments");
         String leaderCell = "#partitions td:nth-child(3)";
-        browser.awaitText(leaderCell, Integer.toString(leader));
+        browser.await(
+                "the preferred leader",
+                () -> makeLeader(leader) && browser.text(leaderCell).contains(Integer.toString(leader)));
         browser.run("window.loadedOnce = true");
         cluster.kill(leader);
         send("payments", "after");
@@ -247,6 +246,19 @@ class ConsoleBrowserIT {
         browser.click("[data-nav=OVERVIEW]");
         browser.awaitText(".notice.bad", "Node " + leader + " is not reporting");
         browser.await("a chart", () -> browser.count("#rates-chart canvas") == 1);
+    }
+
+    /** Returns whether the node leads already. A node that has lost its leadership twice gets it back only after five minutes. */
+    private static boolean makeLeader(int node) {
+        if (payments().leader() == node) {
+            return true;
+        }
+        try {
+            client.admin().transferLeader(new TopicPartition("payments", 0), node);
+        } catch (RaftMqException refused) {
+            System.err.println("no transfer to node " + node + " yet: " + refused.getMessage());
+        }
+        return false;
     }
 
     private static TopicDescription.Partition payments() {
