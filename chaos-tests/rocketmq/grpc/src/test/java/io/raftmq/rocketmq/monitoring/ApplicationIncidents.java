@@ -152,7 +152,7 @@ final class ApplicationIncidents {
                     .build()));
             consumer.subscribeLite("chat-1");
             Recording recording = stage.record(() -> {
-                host.freeze(Duration.ofSeconds(230));
+                host.freeze(Duration.ofHours(1));
                 Thread.sleep(10_000);
                 stage.producer.send(Message.builder("chats")
                         .liteTopic("chat-1")
@@ -160,6 +160,7 @@ final class ApplicationIncidents {
                         .build());
                 Thread.sleep(180_000);
             });
+            host.heal();
             return List.of(new Incident("silent-lite-consumer", recording, "LiteTopicsAbandoned", "GroupStuck web"));
         }
     }
