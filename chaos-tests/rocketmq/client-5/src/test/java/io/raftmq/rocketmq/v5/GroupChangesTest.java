@@ -132,8 +132,10 @@ class GroupChangesTest {
             return seen.contains("later")
                     && Broker.shared().raftmq("group", "describe", group).contains(", lag 0");
         });
-        assertThat(seen).doesNotContain("seed", "done", "done too");
+        assertThat(seen).doesNotContain("seed", "done");
         if (Simulation.isActive()) {
+            // An application that polls late commits its old offset, and then the lower one after "due".
+            assertThat(seen).doesNotContain("done too");
             assertThat(seen)
                     .as("each of the two rounds delivers a message at most once")
                     .allMatch(body -> Collections.frequency(seen, body) <= 2);
