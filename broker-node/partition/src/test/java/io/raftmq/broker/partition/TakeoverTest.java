@@ -4,12 +4,15 @@ import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.decide.common.Now;
+import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
 import io.raftmq.broker.partition.result.FetchRange;
 import io.raftmq.broker.partition.result.Received;
+import io.raftmq.client.wire.proto.AckRequest;
+import io.raftmq.client.wire.proto.AckRun;
 import io.raftmq.client.wire.proto.AdoptRequest;
 import io.raftmq.client.wire.proto.ClassicAction;
 import io.raftmq.client.wire.proto.ClassicQueueRequest;
@@ -232,6 +235,49 @@ class TakeoverTest {
         long offset = p.committed(
                 p.leader.adoption().enclose(copy, TestBatches.plain(1).bytes(), 0, p.now));
         p.committed(p.leader.adoption().adopt(copy.toBuilder().setOffset(offset).build(), true, 0, p.now));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lateCopiesOfAcknowledgedMessagesMakeNeighborsUnknownInsteadOfAcknowledged(boolean dead) {
+        adoptAmongMergedTallies(p, dead);
+
+        assertThat(LedgerChecks.parts(p.machine, GROUP, p.now))
+                .hasToString(
+                        dead
+                                ? "{ACKNOWLEDGED=48, DEAD_LETTERED=2, LOST=48, UNKNOWN=2}"
+                                : "{ACKNOWLEDGED=48, LOST=48, UNKNOWN=2, WAITING=2}");
+    }
+
+    @Test
+    void belowLevel6TheLedgerOfLateCopiesIsTheOneThatOlderReplicasCompute() {
+        TestPartition old = new TestPartition(PartitionLimits.DEFAULT, 5);
+
+        adoptAmongMergedTallies(old, false);
+
+        assertThat(LedgerChecks.parts(old.machine, GROUP, old.now))
+                .hasToString("{ACKNOWLEDGED=49, LOST=49, WAITING=2}");
+    }
+
+    /** Even offsets are acknowledged and odd ones lost, which is more than the ledger can keep apart. */
+    private void adoptAmongMergedTallies(TestPartition partition, boolean dead) {
+        partition.produce(100);
+        long lease = partition.receive(100).leases().get(0).leaseId();
+        for (int offset = 0; offset < 100; offset += 2) {
+            partition.ack(offset, 1, lease);
+            AckRequest lost = AckRequest.newBuilder()
+                    .setGroup(GROUP)
+                    .addRuns(AckRun.newBuilder()
+                            .setFirstOffset(offset + 1)
+                            .setCount(1)
+                            .setLeaseId(lease))
+                    .build();
+            partition.committed(partition.leader.decideLost(lost, partition.now));
+        }
+        for (long offset : List.of(2L, 4L)) {
+            AdoptRequest copy = copyOf(offset).toBuilder().setDead(dead).build();
+            partition.committed(partition.leader.adoption().adopt(copy, false, 0, partition.now));
+        }
     }
 
     @Test

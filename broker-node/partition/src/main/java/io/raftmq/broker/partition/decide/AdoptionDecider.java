@@ -5,6 +5,7 @@ import io.raftmq.broker.partition.decide.common.Decision;
 import io.raftmq.broker.partition.decide.common.GroupOpener;
 import io.raftmq.broker.partition.decide.common.Pipeline;
 import io.raftmq.broker.partition.decide.common.ProposedEntry;
+import io.raftmq.broker.partition.format.LedgerRecord.Mark;
 import io.raftmq.broker.partition.format.PartitionRecord.CommitOffset;
 import io.raftmq.broker.partition.format.TakeoverRecord.Adopt;
 import io.raftmq.broker.partition.format.TakeoverRecord.Enclose;
@@ -15,6 +16,7 @@ import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Ledger;
+import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.query.MessageStories;
@@ -150,10 +152,21 @@ public final class AdoptionDecider {
                     ? Integer.MAX_VALUE
                     : failures.settingsOf(group).maxAttempts() - 1;
             int attempts = Math.max(0, Math.min(most, request.getAttempts()));
-            return new Decision.Await<>(
-                    pipeline.append(new Adopt(group.number(), id(request), place, attempts, request.getDead()), time),
-                    true);
+            Adopt adopt = new Adopt(group.number(), id(request), place, attempts, request.getDead());
+            if (pipeline.marksAdoptions() && mayBeAcknowledged(group, offset)) {
+                Mark mark = new Mark(group.number(), List.of(Tally.all(Disposition.ACKNOWLEDGED, offset, offset + 1)));
+                return new Decision.Await<>(pipeline.append(mark, adopt, time), true);
+            }
+            return new Decision.Await<>(pipeline.append(adopt, time), true);
         });
+    }
+
+    /** After a reset or an earlier copy, the original no longer counts as committed. */
+    private boolean mayBeAcknowledged(ConsumerGroup group, long offset) {
+        Ledger ledger = applied.ledgers.of(group);
+        return ledger != null
+                && !ledger.dispositionsAt(offset).contains(Disposition.COMMITTED)
+                && !comesAnyway(group, offset);
     }
 
     /** Removes dead letters whose messages are now in the group's retry topic, and returns how many were still there. */

@@ -86,7 +86,7 @@ public final class Ledgers {
     /** To be called before a message is offered again that a classic consumer sent back and committed. */
     void reopenCommitted(ConsumerGroup group, long offset) {
         if (of(group) != null) {
-            edit(group).reopen(offset, Disposition.COMMITTED);
+            edit(group).reopenSentBack(offset);
         }
     }
 

@@ -124,13 +124,17 @@ record Excuses(Timeline timeline, Workload workload) {
                 .reduce(first + FIRST_PERIODIC_COMMIT_MS, Math::min);
     }
 
-    /** The ledger has no record of a message if its leader changed before the first commit, or if a reset ended among its neighbors. */
+    /**
+     * The ledger has no record of a message if its leader changed before the first commit, if a reset ended among its neighbors, or
+     * if a classic retry of a neighbor was taken over after a reset.
+     */
     boolean mayBeUnknown(TrackedMessage message, long firstCommit) {
+        boolean leavesRetries = workload.plan.consumer().isClassic() && workload.plan.has(Feature.TAKEOVER);
         return (workload.plan.consumer().isClassic()
                         && message.sentAt < firstCommit
                         && !during(message.sentAt, firstCommit, Effect.FAULT, Effect.PLANNED)
                                 .isEmpty())
-                || (workload.plan.has(Feature.RETENTION)
+                || ((workload.plan.has(Feature.RETENTION) || leavesRetries)
                         && !during(message.sentAt, Timeline.NEVER, Effect.RESET).isEmpty())
                 || (workload.plan.anyConsumer(ConsumerKind::isClassic)
                         && !during(message.sentAt, Timeline.NEVER, Effect.DISASTER)

@@ -276,6 +276,10 @@ public final class Pipeline {
         return level() >= FeatureLevel.CANARY_POSITIONS;
     }
 
+    public boolean marksAdoptions() {
+        return level() >= FeatureLevel.MARKED_ADOPTIONS;
+    }
+
     public boolean keepsClassicPositions() {
         return level() >= FeatureLevel.CLASSIC_POSITIONS;
     }

@@ -227,6 +227,13 @@ public final class Ledger {
                 at(marked, offset).stream().map(Tally::disposition).findFirst().orElse(null));
     }
 
+    /** Makes the original of a classic copy unfinished again. It was counted as committed, unless a mark says that it may have been acknowledged since. */
+    public void reopenSentBack(long offset) {
+        boolean inDoubt = marked(Disposition.ACKNOWLEDGED).at(offset) != null;
+        unmark(Disposition.ACKNOWLEDGED, offset);
+        reopen(offset, inDoubt ? null : Disposition.COMMITTED);
+    }
+
     /** Makes a finished message unfinished again; {@code known} is what it was counted as. */
     public void reopen(long offset, @Nullable Disposition known) {
         List<Tally> candidates = at(settled, offset);
