@@ -175,7 +175,7 @@ public final class FeatureLevel {
     /** From here on idle lite topics can expire. */
     public static final int LITE_EXPIRATION = 6;
 
-    /** From here on a late classic retry of an acknowledged message causes no wrong ledger count. */
+    /** From here on a ledger allows for late classic retries of messages that were acknowledged. */
     public static final int MARKED_ADOPTIONS = 6;
 
     /** The highest level this binary can replay. */

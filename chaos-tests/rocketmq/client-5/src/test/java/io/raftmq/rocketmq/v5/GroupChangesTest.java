@@ -132,9 +132,9 @@ class GroupChangesTest {
             return seen.contains("later")
                     && Broker.shared().raftmq("group", "describe", group).contains(", lag 0");
         });
+        // On real time the first poll can be late. The client then commits backwards, and gets "done too" again.
         assertThat(seen).doesNotContain("seed", "done");
         if (Simulation.isActive()) {
-            // An application that polls late commits its old offset, and then the lower one after "due".
             assertThat(seen).doesNotContain("done too");
             assertThat(seen)
                     .as("each of the two rounds delivers a message at most once")
