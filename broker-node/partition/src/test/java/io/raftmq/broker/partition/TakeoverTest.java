@@ -9,6 +9,9 @@ import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
 import io.raftmq.broker.partition.model.deadletter.DeadLetter;
 import io.raftmq.broker.partition.model.group.ClassicQueue;
+import io.raftmq.broker.partition.model.ledger.Disposition;
+import io.raftmq.broker.partition.model.ledger.Ledger;
+import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.partition.result.FetchRange;
 import io.raftmq.broker.partition.result.Received;
 import io.raftmq.client.wire.proto.AckRequest;
@@ -257,6 +260,18 @@ class TakeoverTest {
 
         assertThat(LedgerChecks.parts(old.machine, GROUP, old.now))
                 .hasToString("{ACKNOWLEDGED=49, LOST=49, WAITING=2}");
+    }
+
+    @Test
+    void theMarkOfALateCopyDoesNotApplyToALaterCommit() {
+        Ledger ledger = new Ledger();
+        ledger.settle(Tally.all(Disposition.ACKNOWLEDGED, 0, 1));
+        ledger.mark(Tally.all(Disposition.ACKNOWLEDGED, 0, 1));
+
+        ledger.reopenSentBack(0);
+        ledger.pass(0, 1, Disposition.COMMITTED);
+
+        assertThat(ledger.dispositionsAt(0)).containsExactly(Disposition.COMMITTED);
     }
 
     /** Even offsets are acknowledged and odd ones lost, which is more than the ledger can keep apart. */
