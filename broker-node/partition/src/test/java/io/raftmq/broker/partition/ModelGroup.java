@@ -125,9 +125,16 @@ class ModelGroup {
                 : null;
     }
 
-    private static void agree(@Nullable Received watched, Received received) {
-        if (watched != null) {
-            assertThat(watched.leases()).isEmpty();
+    private void agree(@Nullable Received watched, Received received) {
+        if (watched == null) {
+            return;
+        }
+        assertThat(watched.leases()).isEmpty();
+        // A receive's share of the due messages may all have expired. It must then be woken at once for the others.
+        boolean looksAgain = !watched.isInVain()
+                && received.expired() > 0
+                && cluster.leader().nextVisibleAt(name) <= cluster.now;
+        if (!looksAgain) {
             assertThat(watched.isInVain()).as("a watch, before %s", received).isEqualTo(received.isInVain());
         }
     }
