@@ -4,6 +4,8 @@ import static io.raftmq.broker.partition.TestPartition.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftmq.broker.partition.decide.common.Now;
+import io.raftmq.broker.partition.format.EntryBuilder;
+import io.raftmq.broker.partition.format.LedgerRecord;
 import io.raftmq.broker.partition.model.PartitionLimits;
 import io.raftmq.broker.partition.model.QueueEntry;
 import io.raftmq.broker.partition.model.Retention;
@@ -243,7 +245,9 @@ class TakeoverTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void lateCopiesOfAcknowledgedMessagesMakeNeighborsUnknownInsteadOfAcknowledged(boolean dead) {
-        adoptAmongMergedTallies(p, dead);
+        mergeTallies(p);
+
+        adoptTwo(p, dead);
 
         assertThat(LedgerChecks.parts(p.machine, GROUP, p.now))
                 .hasToString(
@@ -252,11 +256,16 @@ class TakeoverTest {
                                 : "{ACKNOWLEDGED=48, LOST=48, UNKNOWN=2, WAITING=2}");
     }
 
-    @Test
-    void belowLevel6TheLedgerOfLateCopiesIsTheOneThatOlderReplicasCompute() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void belowLevel6TheLedgerOfLateCopiesIsTheOneThatOlderReplicasCompute(boolean afterInterruptedRedelivery) {
         TestPartition old = new TestPartition(PartitionLimits.DEFAULT, 5);
+        mergeTallies(old);
+        if (afterInterruptedRedelivery) {
+            commitOnlyTheMarkOfARedelivery(old, 4);
+        }
 
-        adoptAmongMergedTallies(old, false);
+        adoptTwo(old, false);
 
         assertThat(LedgerChecks.parts(old.machine, GROUP, old.now))
                 .hasToString("{ACKNOWLEDGED=49, LOST=49, WAITING=2}");
@@ -266,16 +275,26 @@ class TakeoverTest {
     void theMarkOfALateCopyDoesNotApplyToALaterCommit() {
         Ledger ledger = new Ledger();
         ledger.settle(Tally.all(Disposition.ACKNOWLEDGED, 0, 1));
-        ledger.mark(Tally.all(Disposition.ACKNOWLEDGED, 0, 1));
+        ledger.mark(Ledger.sentBackInDoubt(0));
 
         ledger.reopenSentBack(0);
-        ledger.pass(0, 1, Disposition.COMMITTED);
+        ledger.pass(0, 1, Disposition.SKIPPED);
 
-        assertThat(ledger.dispositionsAt(0)).containsExactly(Disposition.COMMITTED);
+        assertThat(ledger.dispositionsAt(0)).containsExactly(Disposition.SKIPPED);
+    }
+
+    /** A redelivery's mark can end an entry, and the leader can fail before the next one commits. */
+    private static void commitOnlyTheMarkOfARedelivery(TestPartition partition, long offset) {
+        partition.machine.stopLeading();
+        EntryBuilder entry = new EntryBuilder(0, partition.now, 0);
+        int group = new LoadedState(partition.state).state.groups.find(GROUP, 0).number();
+        entry.add(new LedgerRecord.Mark(group, List.of(Tally.all(Disposition.ACKNOWLEDGED, offset, offset + 1))));
+        assertThat(partition.commit(entry.build(), ++partition.term)).isTrue();
+        partition.leaderChange();
     }
 
     /** Even offsets are acknowledged and odd ones lost, which is more than the ledger can keep apart. */
-    private void adoptAmongMergedTallies(TestPartition partition, boolean dead) {
+    private static void mergeTallies(TestPartition partition) {
         partition.produce(100);
         long lease = partition.receive(100).leases().get(0).leaseId();
         for (int offset = 0; offset < 100; offset += 2) {
@@ -289,6 +308,9 @@ class TakeoverTest {
                     .build();
             partition.committed(partition.leader.decideLost(lost, partition.now));
         }
+    }
+
+    private void adoptTwo(TestPartition partition, boolean dead) {
         for (long offset : List.of(2L, 4L)) {
             AdoptRequest copy = copyOf(offset).toBuilder().setDead(dead).build();
             partition.committed(partition.leader.adoption().adopt(copy, false, 0, partition.now));

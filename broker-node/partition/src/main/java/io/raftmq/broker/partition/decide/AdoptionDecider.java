@@ -16,7 +16,6 @@ import io.raftmq.broker.partition.model.group.ConsumerGroup;
 import io.raftmq.broker.partition.model.group.Kept;
 import io.raftmq.broker.partition.model.ledger.Disposition;
 import io.raftmq.broker.partition.model.ledger.Ledger;
-import io.raftmq.broker.partition.model.ledger.Tally;
 import io.raftmq.broker.partition.model.story.RedeliveryId;
 import io.raftmq.broker.partition.query.MessagePlaces;
 import io.raftmq.broker.partition.query.MessageStories;
@@ -154,7 +153,7 @@ public final class AdoptionDecider {
             int attempts = Math.max(0, Math.min(most, request.getAttempts()));
             Adopt adopt = new Adopt(group.number(), id(request), place, attempts, request.getDead());
             if (pipeline.marksAdoptions() && mayBeAcknowledged(group, offset)) {
-                Mark mark = new Mark(group.number(), List.of(Tally.all(Disposition.ACKNOWLEDGED, offset, offset + 1)));
+                Mark mark = new Mark(group.number(), List.of(Ledger.sentBackInDoubt(offset)));
                 return new Decision.Await<>(pipeline.append(mark, adopt, time), true);
             }
             return new Decision.Await<>(pipeline.append(adopt, time), true);

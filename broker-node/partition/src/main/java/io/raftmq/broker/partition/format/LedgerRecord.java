@@ -10,7 +10,7 @@ public sealed interface LedgerRecord extends PartitionRecord {
     /** Replay keeps ledgers from now on. What the groups have finished with so far counts as unknown. */
     record StartLedgers() implements LedgerRecord {}
 
-    /** Names the disposition of offsets that a commit is to pass, or of one that is about to be redelivered. */
+    /** Names the disposition of offsets that a commit is to pass, or of one that is about to be redelivered or adopted. */
     record Mark(int group, List<Tally> tallies) implements LedgerRecord {}
 
     /** As {@link PartitionRecord.Ack}, for messages that no consumer has acknowledged. */

@@ -227,10 +227,19 @@ public final class Ledger {
                 at(marked, offset).stream().map(Tally::disposition).findFirst().orElse(null));
     }
 
-    /** Makes the original of a classic copy unfinished again. It was counted as committed, unless a mark says that it may have been acknowledged since. */
+    /**
+     * The mark for the original of a classic copy that was committed once, and may have been acknowledged since. No other mark has this
+     * disposition, so entries from below feature level 6 replay as they do on older replicas.
+     */
+    public static Tally sentBackInDoubt(long offset) {
+        return Tally.all(Disposition.COMMITTED, offset, offset + 1);
+    }
+
+    /** Makes the original of a classic copy unfinished again. It was counted as committed, unless it has the mark {@link #sentBackInDoubt}. */
     public void reopenSentBack(long offset) {
-        boolean inDoubt = marked(Disposition.ACKNOWLEDGED).at(offset) != null;
-        unmark(Disposition.ACKNOWLEDGED, offset);
+        Disposition doubt = sentBackInDoubt(offset).disposition();
+        boolean inDoubt = marked(doubt).at(offset) != null;
+        unmark(doubt, offset);
         reopen(offset, inDoubt ? null : Disposition.COMMITTED);
     }
 
