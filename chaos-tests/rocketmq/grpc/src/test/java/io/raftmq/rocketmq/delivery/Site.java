@@ -145,7 +145,22 @@ public final class Site implements AutoCloseable {
     }
 
     void send(String topic, String tag, String body) throws Exception {
+        if (!Simulation.isActive()) {
+            awaitProducerRoute(topic);
+        }
         producer.send(new Message(topic, tag, body.getBytes(UTF_8)));
+    }
+
+    /** A first send waits only 2 x 3 s for the client's route lock, which the periodic refresh of all earlier topics also takes. */
+    @SuppressWarnings("deprecation")
+    private void awaitProducerRoute(String topic) throws Exception {
+        var client = producer.getDefaultMQProducerImpl();
+        Fixture.await("the producer's route to " + topic, () -> {
+            if (client.isPublishTopicNeedUpdate(topic)) {
+                client.getMqClientFactory().updateTopicRouteInfoFromNameServer(topic);
+            }
+            return !client.isPublishTopicNeedUpdate(topic);
+        });
     }
 
     private interface Request {
