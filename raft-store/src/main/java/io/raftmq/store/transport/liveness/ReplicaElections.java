@@ -72,6 +72,9 @@ public final class ReplicaElections {
     /** Who asked for this replica's vote since a leader was heard, or was handed the lead by this one, and when. */
     private volatile @Nullable NodeAddress collector;
 
+    /** The collector's requests did not reach this node even before the transfer, so their absence says nothing about it. */
+    private volatile boolean collectorWasMute;
+
     private volatile long askedNanos;
     /** Since a leader was heard, one that needs this replica's vote asked for it, and has fewer entries. */
     private volatile boolean ahead;
@@ -280,6 +283,7 @@ public final class ReplicaElections {
     private void noteCollector(NodeAddress candidate, long nowNanos) {
         if (collector == null || nowNanos - askedNanos >= 2 * scale.ofNanos(COLLECTING_NANOS)) {
             askedNanos = nowNanos;
+            collectorWasMute = false;
             collector = candidate;
         }
     }
@@ -310,6 +314,7 @@ public final class ReplicaElections {
      */
     public void handsOverTo(PeerId successor, long withinMillis) {
         askedNanos = clock.getAsLong() + TimeUnit.MILLISECONDS.toNanos(withinMillis);
+        collectorWasMute = isMute.test(addressOf(successor));
         collector = addressOf(successor);
     }
 
@@ -318,7 +323,7 @@ public final class ReplicaElections {
         NodeAddress candidate = collector;
         return candidate != null
                 && clock.getAsLong() - askedNanos < scale.ofNanos(COLLECTING_NANOS)
-                && !isMute.test(candidate);
+                && !(collectorWasMute ? isSuspect : isMute).test(candidate);
     }
 
     private void noteUnrest(long nowNanos) {

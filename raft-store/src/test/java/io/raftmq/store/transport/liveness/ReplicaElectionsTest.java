@@ -27,6 +27,7 @@ class ReplicaElectionsTest {
 
     private final List<String> shown = new ArrayList<>();
     private final Set<NodeAddress> suspects = new HashSet<>();
+    private final Set<NodeAddress> unheard = new HashSet<>();
     private State state = State.STATE_FOLLOWER;
     private Quorum quorum = Quorum.of(List.of(SELF, OTHER, THIRD));
     private int replicas;
@@ -211,6 +212,17 @@ class ReplicaElectionsTest {
     }
 
     @Test
+    void aLeaderWaitsForASuccessorWhoseRequestsDoNotReachIt() {
+        ReplicaElections leader = replica(State.STATE_LEADER);
+        unheard.add(ReplicaElections.addressOf(OTHER));
+        leader.handsOverTo(OTHER, 1_000);
+        state = State.STATE_FOLLOWER;
+        assertThat(leader.mayAttempt(now)).as("the successor still responds").isFalse();
+        suspects.add(ReplicaElections.addressOf(OTHER));
+        assertThat(leader.mayAttempt(now)).as("the successor is dead").isTrue();
+    }
+
+    @Test
     void whoIsAskedForItsVoteJustBeforeItStandsStandsNot() {
         Timer election =
                 FirableTimers.wrap(FirableTimers.ELECTION + new NodeId("g1-0", SELF), new FirableTimerTest.HandTimer());
@@ -327,7 +339,7 @@ class ReplicaElectionsTest {
                 node,
                 () -> quorum,
                 suspects::contains,
-                suspects::contains,
+                peer -> suspects.contains(peer) || unheard.contains(peer),
                 shown::add,
                 new TimeoutScale(() -> replicas, () -> slackNanos),
                 () -> now);
