@@ -223,6 +223,16 @@ class ReplicaElectionsTest {
     }
 
     @Test
+    void aLeaderStopsWaitingForASuccessorWhoseLinkBreaksDuringTheTransfer() {
+        ReplicaElections leader = replica(State.STATE_LEADER);
+        leader.handsOverTo(OTHER, 1_000);
+        state = State.STATE_FOLLOWER;
+        assertThat(leader.mayAttempt(now)).isFalse();
+        unheard.add(ReplicaElections.addressOf(OTHER));
+        assertThat(leader.mayAttempt(now)).isTrue();
+    }
+
+    @Test
     void whoIsAskedForItsVoteJustBeforeItStandsStandsNot() {
         Timer election =
                 FirableTimers.wrap(FirableTimers.ELECTION + new NodeId("g1-0", SELF), new FirableTimerTest.HandTimer());
